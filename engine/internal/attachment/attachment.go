@@ -1,9 +1,10 @@
-// Package attachment makes sure that all engines on one store keep their uploaded files in the same place. It also
-// reads the type of a file from its bytes.
+// Package attachment protects the storage that holds uploaded files (attachments), and detects the media type of a file
+// from its content. The engine uses it to upload, erase and back up attachments.
 //
-// The first engine leaves a mark, a small file with a random name, among the attachments, and records
-// that name in the store. An engine that cannot find the mark has another folder or bucket, or one that
-// is no longer mounted. It must not store, erase or back up any file.
+// All engines that share a database must keep their attachments in the same folder or bucket. To enforce this, the
+// first engine writes a marker, a small file with a random name, to the attachment storage and records that name in the
+// database. An engine that cannot find the marker is using another folder or bucket, or its folder is no longer
+// mounted. Such an engine must not store, erase or back up any attachment.
 package attachment
 
 import (
@@ -22,21 +23,26 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// marksTimeout is how long a check waits for the store if it can fall back on marks that it has read before.
+// marksTimeout limits how long check waits for the database when it can fall back on cached marker names.
 const marksTimeout = time.Second
 
-// Marked is attachment storage that stores and removes files only if it has the marks that the store names. That
-// also stops a server whose shared folder is no longer mounted. It is safe for concurrent use.
+// Marked wraps an attachment storage (a folder or bucket), and refuses to store or remove files if that storage does
+// not belong to the database. This protects against a misconfigured server, or a shared folder that is no longer
+// mounted. The right storage has a marker file, and [Marked.Mark] records that file's name in the database.
+//
+// Marked is safe for concurrent use.
 type Marked struct {
 	store.Attachments
-	// Items is the store that records the names of the marks.
+	// Items is the database's key-value store, which holds the names of the marker files.
 	Items store.Items
-	known atomic.Pointer[[]string] // the marks that were last read, if there were any
+	known atomic.Pointer[[]string] // the latest non-empty list of marker names that was read, or nil
 }
 
-// Mark leaves a mark among the files, and records its name in the store. If the store already names a mark, Mark
-// only checks that the files have it, and returns ErrInvalid if they do not. With replace, a new mark takes the
-// place of all others, as is needed after the original files were lost. random supplies the name of the mark.
+// Mark ties the attachment storage (a folder or bucket) to the database, so that a server with the wrong storage can be
+// detected. It writes a marker file with a random name to the storage, and records that name in the database.
+//
+// If the database already names a marker, Mark only checks that the storage has it, and returns ErrInvalid if not. The
+// replace flag records a new marker instead, for example after the original attachments were lost.
 func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error {
 	marks, err := m.readMarks(ctx)
 	if err != nil {
@@ -58,14 +64,16 @@ func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error
 		return errmap.Wrap(err)
 	}
 
-	// If two engines began at once, at least one of them sees both marks here. If its files lack the other mark, or
-	// cannot be read to find out, it withdraws its own.
+	// Two engines may have recorded markers at the same time, and at least one engine will see both names here. If this
+	// engine's storage lacks the other marker or cannot be read, withdraw this engine's marker.
 	marks, err = m.readMarks(ctx)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
 	if err := m.find(ctx, marks); err != nil {
-		if replace && len(marks) == 1 { // the old marks are gone, and without any mark every folder would pass
+		// After a replacement this is the only marker, so keep it. With no marker recorded, any storage would pass the
+		// check.
+		if replace && len(marks) == 1 {
 			return err
 		}
 		withdrawErr := kv.AttachmentMark.Delete(ctx, m.Items, kv.WholeStore, own)
@@ -74,9 +82,10 @@ func (m *Marked) Mark(ctx context.Context, random io.Reader, replace bool) error
 	return nil
 }
 
-// Probe returns ErrUnavailable if the files cannot be read, and ErrInvalid if they lack a mark. It writes nothing.
+// Probe is a health check for the attachment storage. It returns ErrUnavailable if the storage cannot be read. It
+// returns ErrInvalid if the storage lacks the marker file that ties it to the database. It writes nothing.
 func (m *Marked) Probe(ctx context.Context) error {
-	// Asking for any file shows whether the storage answers, even if there is no mark to look for.
+	// Look up an arbitrary name, to test that the storage responds even if no marker has been recorded.
 	anyName := hex.EncodeToString(make([]byte, sha256.Size))
 	if _, err := m.has(ctx, anyName); err != nil {
 		return err
@@ -84,7 +93,8 @@ func (m *Marked) Probe(ctx context.Context) error {
 	return m.check(ctx)
 }
 
-// Put implements [store.Attachments]. It returns ErrUnavailable if a mark is missing.
+// Put stores a file, after checking that the folder or bucket belongs to this database. If it does not, Put stores
+// nothing and returns ErrUnavailable. It implements [store.Attachments].
 func (m *Marked) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
 	if err := m.check(ctx); err != nil {
 		return unusable(err)
@@ -92,7 +102,8 @@ func (m *Marked) Put(ctx context.Context, write func(io.Writer) (string, error))
 	return m.Attachments.Put(ctx, write)
 }
 
-// Remove implements [store.Attachments]. It returns ErrUnavailable if a mark is missing.
+// Remove deletes a file, after checking that the folder or bucket belongs to this database. If it does not, Remove
+// deletes nothing and returns ErrUnavailable. It implements [store.Attachments].
 func (m *Marked) Remove(ctx context.Context, name string) error {
 	if err := m.check(ctx); err != nil {
 		return unusable(err)
@@ -100,8 +111,9 @@ func (m *Marked) Remove(ctx context.Context, name string) error {
 	return m.Attachments.Remove(ctx, name)
 }
 
-// CheckForCopy returns nil only if the files have every mark that the store records now, as a backup requires. Unlike
-// check, it never falls back on marks that it has read before. A missing mark is an ErrUnavailable.
+// CheckForCopy verifies, before a backup, that the attachment storage belongs to the database. The database records the
+// names of marker files, and CheckForCopy returns ErrUnavailable if the storage lacks one. It always reads the names
+// afresh, and fails if it cannot.
 func (m *Marked) CheckForCopy(ctx context.Context) error {
 	marks, err := m.readMarks(ctx)
 	if err != nil {
@@ -110,8 +122,8 @@ func (m *Marked) CheckForCopy(ctx context.Context) error {
 	return unusable(m.find(ctx, marks))
 }
 
-// Wrap converts an error of the attachment storage into an ErrUnavailable. It returns nil and an [errs.Error]
-// unchanged.
+// Wrap converts an error from the attachment storage into an ErrUnavailable with a message for the user. If err is nil
+// or already contains an [errs.Error], Wrap returns it unchanged.
 func Wrap(err error) error {
 	if err == nil {
 		return nil
@@ -123,9 +135,11 @@ func Wrap(err error) error {
 		WithHint("check the disk or the bucket that holds the attachments").About(errs.NounDocument).WithCause(err)
 }
 
-// check returns an error unless the files have all marks. It reads the names of the marks each time, because
-// another engine may have replaced them. The names may be on a machine that is down, which must not stop every
-// district, so check then uses the names that it read last. If it has never read any, it has no mark to look for.
+// check verifies that the attachment storage belongs to the database: the storage must have every marker file that the
+// database names. It reads the names on each call, because another engine may have replaced them.
+//
+// The database server that holds the names may be down, which must not stop uploads in every district. In that case
+// check uses the names that it read last. If it has never read any, it succeeds.
 func (m *Marked) check(ctx context.Context) error {
 	known := m.known.Load()
 	if known == nil {
@@ -142,8 +156,8 @@ func (m *Marked) check(ctx context.Context) error {
 	return m.find(ctx, marks)
 }
 
-// readMarks returns the names of the marks that the store records, and remembers them. With an error it returns those
-// that it read before the failure, which check looks for if it knows no others.
+// readMarks reads from the database the names of the marker files that identify its attachment storage, and caches them
+// in m.known. On an error it caches nothing, but still returns the names that it had read so far.
 func (m *Marked) readMarks(ctx context.Context) (marks []string, err error) {
 	items, err := kv.AttachmentMark.Items(ctx, m.Items, kv.WholeStore)
 	for _, item := range items {
@@ -159,7 +173,9 @@ func (m *Marked) readMarks(ctx context.Context) (marks []string, err error) {
 	return marks, nil
 }
 
-// find returns ErrInvalid unless the files have all the marks.
+// find checks that the attachment storage (a folder or bucket) belongs to this database. The right storage contains
+// marker files, and the argument lists their names as the database has recorded them. It returns ErrInvalid if one is
+// missing.
 func (m *Marked) find(ctx context.Context, marks []string) error {
 	for _, mark := range marks {
 		has, err := m.has(ctx, mark)
@@ -175,7 +191,7 @@ func (m *Marked) find(ctx context.Context, marks []string) error {
 	return nil
 }
 
-// has reports whether a file of that name exists.
+// has reports whether the attachment storage contains a file with the given name.
 func (m *Marked) has(ctx context.Context, name string) (bool, error) {
 	attachment, err := m.Open(ctx, name)
 	if errors.Is(err, store.ErrNotFound) {
@@ -191,8 +207,8 @@ func (m *Marked) has(ctx context.Context, name string) (bool, error) {
 	return true, nil
 }
 
-// putMark stores a file with a random name, and returns the name. It attaches the file, so that the cleanup of unused
-// uploads does not remove it.
+// putMark writes a new marker file, by which the database will recognise its attachment storage, and returns the file's
+// random name. It flags the file as attached, so that the cleanup of unused uploads does not remove it.
 func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) {
 	id := make([]byte, sha256.Size)
 	if _, err := io.ReadFull(random, id); err != nil {
@@ -200,7 +216,7 @@ func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 	}
 	name := hex.EncodeToString(id)
 
-	// Marked.Put would first look for the recorded marks, and so could not replace marks that were lost with the files.
+	// Bypass Marked.Put, which requires the old markers. They may have been lost together with the attachments.
 	err := m.Attachments.Put(ctx, func(w io.Writer) (string, error) {
 		//i18n:keep stored
 		_, err := fmt.Fprintf(w, "%s\n%s\n", "Nhờ tệp này, motcua nhận ra nơi giữ giấy tờ của một cơ sở dữ liệu.",
@@ -217,8 +233,9 @@ func (m *Marked) putMark(ctx context.Context, random io.Reader) (string, error) 
 	return name, nil
 }
 
-// unusable turns the error for a missing mark into an ErrUnavailable, because the server is at fault, and not the
-// person who sent the file.
+// unusable changes the kind of an [errs.Error] to ErrUnavailable, in place, and returns err. It is used when a request
+// finds that the server is using the wrong folder or bucket for attachments. The original kind, ErrInvalid, would blame
+// the person who sent the request.
 func unusable(err error) error {
 	if e, ok := errors.AsType[*errs.Error](err); ok {
 		e.Kind = errs.ErrUnavailable

@@ -13,8 +13,8 @@ import (
 // UnknownType is the media type of a file that is not recognised.
 const UnknownType = "application/octet-stream"
 
-// inlineTypes are the types that browsers display without running anything, by their magic
-// bytes. A dot matches any byte.
+// inlineTypes lists the media types that browsers can display without running any code, each with the magic bytes at
+// the start of such a file. A dot matches any byte.
 var inlineTypes = []struct{ magic, name string }{
 	{"\xff\xd8\xff", "image/jpeg"},
 	{"\x89PNG\r\n\x1a\n", "image/png"},
@@ -24,23 +24,24 @@ var inlineTypes = []struct{ magic, name string }{
 	{"%PDF-", "application/pdf"},
 }
 
-// zipMagic begins a ZIP archive, such as a file of Word or Excel.
+// zipMagic is the magic prefix of a ZIP archive, which is also the format of Word and Excel files.
 const zipMagic = "PK\x03\x04"
 
-// How much of a file shows its type.
+// How many bytes from the start and the end of a file are used to detect its type.
 const (
-	headBytes = 12        // the longest magic
-	tailBytes = 256 << 10 // a ZIP archive ends with the list of its parts, and this has room for over 2,000
+	headBytes = 12        // the length of the longest magic prefix
+	tailBytes = 256 << 10 // enough for a ZIP directory, at the end of the archive, of over 2,000 files
 )
 
-// TypeDetector keeps what shows the type of the file that is written to it: the first bytes and, of a ZIP archive, the
-// last ones. It unpacks nothing.
+// TypeDetector detects the media type of a file from its content. Write the whole file to it, or call
+// [TypeDetector.Sample], and then call [TypeDetector.ContentType]. It keeps only the first bytes of the file and, for a
+// ZIP archive, the last bytes. It decompresses nothing. The zero value is ready for use.
 type TypeDetector struct {
 	head, tail []byte
-	size       int64 // of the file so far
+	size       int64 // bytes of the file seen so far
 }
 
-// Write implements [io.Writer], and never fails.
+// Write passes the next part of the file to the detector. It implements [io.Writer], and never fails.
 func (d *TypeDetector) Write(b []byte) (int, error) {
 	d.size += int64(len(b))
 	inHead := min(len(b), headBytes-len(d.head))
@@ -49,7 +50,7 @@ func (d *TypeDetector) Write(b []byte) (int, error) {
 		return len(b), nil
 	}
 
-	// Older bytes are dropped only from time to time, so that a long file is not copied over and over.
+	// Let the tail grow to twice the required size before trimming it, to avoid copying it on every write.
 	if len(d.tail) > 2*tailBytes {
 		d.tail = slices.Delete(d.tail, 0, len(d.tail)-tailBytes)
 	}
@@ -57,17 +58,19 @@ func (d *TypeDetector) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// lastBytes returns the end of b, at most tailBytes long.
+// lastBytes returns the last tailBytes bytes of b, or all of b if it is shorter.
 func lastBytes(b []byte) []byte { return b[max(0, len(b)-tailBytes):] }
 
-// Sample feeds the detector the parts that it needs of a stored file, and rewinds the file.
+// Sample feeds the detector just enough of a stored file for [TypeDetector.ContentType] to determine its type. It reads
+// the start of the file and, for a ZIP archive, the end. It then rewinds the file. The size is the file's length in
+// bytes.
 func (d *TypeDetector) Sample(file io.ReadSeeker, size int64) error {
 	if _, err := io.Copy(d, io.LimitReader(file, headBytes)); err != nil {
 		return err
 	}
 
 	if d.beginsWith(zipMagic) && size > headBytes {
-		d.size = max(headBytes, size-tailBytes) // the bytes that are skipped count too
+		d.size = max(headBytes, size-tailBytes) // count the skipped bytes too
 		if _, err := file.Seek(d.size, io.SeekStart); err != nil {
 			return err
 		}
@@ -80,7 +83,8 @@ func (d *TypeDetector) Sample(file io.ReadSeeker, size int64) error {
 	return err
 }
 
-// ContentType returns the media type that the bytes show, and whether a browser may display such a file.
+// ContentType returns the media type of the file that the detector has been given, or [UnknownType]. The inline result
+// is true for images and PDFs, which a browser can safely display instead of downloading.
 func (d *TypeDetector) ContentType() (name string, inline bool) {
 	for _, known := range inlineTypes {
 		if d.beginsWith(known.magic) {
@@ -93,7 +97,7 @@ func (d *TypeDetector) ContentType() (name string, inline bool) {
 	return UnknownType, false
 }
 
-// beginsWith reports whether the file begins with some magic bytes, in which a dot matches any byte.
+// beginsWith reports whether the file starts with the given magic bytes. A dot in magic matches any byte.
 func (d *TypeDetector) beginsWith(magic string) bool {
 	if len(d.head) < len(magic) {
 		return false
@@ -106,11 +110,12 @@ func (d *TypeDetector) beginsWith(magic string) bool {
 	return true
 }
 
-// officeType tells a file of Word from one of Excel by the names of its parts, given the end of the archive. Any other
-// archive is unknown, and so is one with the usual part for macros, which neither docx nor xlsx may have.
+// officeType returns the media type of a Word (docx) or Excel (xlsx) file. Both are ZIP archives, so it tells them
+// apart by the file names in the directory at the end of the archive. It returns UnknownType for any other archive.
+// That includes an archive with a VBA macro project, which neither format allows.
 func officeType(end fileEnd) string {
 	directory, err := zip.NewReader(end, end.size)
-	if err != nil { // it is damaged, or too long for the tail
+	if err != nil { // the archive is damaged, or its directory does not fit in the tail
 		return UnknownType
 	}
 	has := func(prefix string) bool {
@@ -130,12 +135,15 @@ func officeType(end fileEnd) string {
 	return UnknownType
 }
 
-// fileEnd is a file of which only the tail is known. Given no more than that, package zip cannot load a directory of
-// millions of parts. It still reserves a pointer for each part that an archive claims to have, which takes at most
-// about a quarter of the file's size.
+// fileEnd lets package zip list the files in an archive of which only the last bytes were kept. That is enough because
+// a ZIP archive has its directory at the end. The earlier bytes read as zeros, which also stops package zip from
+// loading a directory with millions of files.
+//
+// Package zip still allocates a pointer for each file that the archive claims to have. That takes at most about a
+// quarter of the archive's size.
 type fileEnd struct {
 	tail []byte
-	size int64 // of the whole file
+	size int64 // the size of the whole archive
 }
 
 // ReadAt implements [io.ReaderAt]. The bytes before the tail read as zeros.

@@ -1,11 +1,15 @@
-// Package backoff computes how long to wait before something that has failed is tried again.
+// Package backoff computes exponential backoff delays. It is used to retry event deliveries, and to slow down repeated
+// wrong sign-in codes.
 package backoff
 
 import "time"
 
-// Delay returns the wait after a number of consecutive failures, counted from 1. It is first after one
-// failure, and doubles with each further one until it reaches most. Both durations must be positive, and
-// most must be less than 146 years. There is no jitter, so a scenario on a virtual clock is repeatable.
+// Delay returns how long to wait after the given number of consecutive failures. The two durations are the initial
+// delay and the maximum delay. The delay doubles with each further failure: with 5s and 30s, failures 1 to 4 give 5s,
+// 10s, 20s and 30s.
+//
+// Both durations must be positive, and the maximum must be under 146 years to avoid overflow. There is no jitter, so
+// that a run on a virtual clock is repeatable.
 func Delay(first, most time.Duration, failures int) time.Duration {
 	delay := first
 	for ; failures > 1 && delay < most; failures-- {

@@ -2,24 +2,29 @@ package cache
 
 import "sync"
 
-// Recent keeps the values that were put last, up to a limit on their total weight. It evicts by generations: when the
-// young one is full, it replaces the old one. So it keeps at least the last generation's weight, and at most about
-// twice as much. It is safe for concurrent use. All callers get the same value, so they must not change what it points
-// to.
+// Recent is a size-limited cache that keeps the most recently added values. The caller gives each value a weight, which
+// measures its size.
+//
+// New values go into a "young" generation. When that generation is full, it becomes the "old" generation and the
+// previous old one is discarded. The cache therefore holds at most about twice the weight of one generation.
+//
+// Recent is safe for concurrent use. Cached values are shared between callers, and must not be modified.
 type Recent[K comparable, V any] struct {
-	generation int // the weight at which a generation is full
+	generation int // the total weight at which a generation is full
 
 	mu         sync.Mutex
 	young, old map[K]V
-	weight     int // of young
+	weight     int // the total weight of young
 }
 
-// NewRecent returns an empty cache whose generations are full at a weight. It is in no [Group].
+// NewRecent returns an empty size-limited cache. The generation parameter is the total weight of recently added values
+// that the cache is sure to keep; it may hold about twice as much. The cache does not belong to any [Group].
 func NewRecent[K comparable, V any](generation int) *Recent[K, V] {
 	return &Recent[K, V]{generation: generation}
 }
 
-// Get returns the value of a key, or the zero value and false if the cache has none.
+// Get returns the value cached for key, or the zero value and false if there is none. Reading a value does not delay
+// its eviction.
 func (c *Recent[K, V]) Get(key K) (value V, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -31,7 +36,11 @@ func (c *Recent[K, V]) Get(key K) (value V, ok bool) {
 	return value, ok
 }
 
-// Put sets the value of a key. A key counts with the weight that it first had in a generation.
+// Put caches a value under a key, and may evict older values to make room. The weight is the value's size, in the unit
+// of the limit that was passed to [NewRecent].
+//
+// New values go into the "young" map. When that map is full, it replaces the "old" map, whose values are evicted. If
+// the key is already in the young map, Put replaces its value and ignores the new weight.
 func (c *Recent[K, V]) Put(key K, value V, weight int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -50,7 +59,7 @@ func (c *Recent[K, V]) Put(key K, value V, weight int) {
 	c.weight += weight
 }
 
-// Delete removes the value of a key, if the cache has one.
+// Delete removes the value cached for key, if any.
 func (c *Recent[K, V]) Delete(key K) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -8,40 +8,41 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Hash returns the hash of a frame, which the next frame of the chain contains.
+// Hash returns the SHA-256 hash of a frame, which is one encoded journal entry or configuration record. The next frame
+// in the hash chain includes this hash.
 func Hash(frame []byte) [32]byte { return sha256.Sum256(frame) }
 
-// Link is one stored frame of a chain: the hashed bytes, with the sequence number and
-// hash that the store keeps next to them.
+// Link is one stored element of a hash chain, such as a journal entry. Bytes is the encoded element. Seq and Hash are
+// the sequence number and hash that are stored beside it, and that [Chain.Add] verifies.
 type Link struct {
 	Seq   int64
 	Bytes []byte
 	Hash  [32]byte
 }
 
-// HeaderFunc reads a frame's own sequence number and the hash of the previous frame,
-// which is zero in the first.
+// HeaderFunc decodes the two fields that link an encoded entry (a frame) into a hash chain: its sequence number, and
+// the hash of the previous frame. That hash is zero in the first frame.
 type HeaderFunc func(frame []byte) (seq int64, prev [32]byte, err error)
 
-// ChainError names the first link of a chain that was altered or lost.
+// ChainError reports that a hash chain failed verification. It identifies the first element that is missing or invalid.
 type ChainError struct {
-	Seq    int64 // the sequence number that the link should have
+	Seq    int64 // the sequence number that the element should have
 	Reason i18n.Text
 }
 
 func (e *ChainError) Error() string { return fmt.Sprintf("entry %d: %s", e.Seq, e.Reason.EN) }
 
-// Missing is the reason for a link that is not at its sequence number.
+// Missing is the [ChainError] reason for a gap in the sequence numbers.
 var Missing = i18n.T("it is missing")
 
-// Differs returns the reason for a stored column that does not have the value it must
-// have.
+// Differs returns a translatable message for a failed integrity check, such as "the entry number is 7, not 8". The name
+// parameter is the database column that holds the wrong value.
 func Differs(name string, got, want any) i18n.Text {
 	return i18n.T("%s is %v, not %v", columnTitle(name), displayValue(got), displayValue(want))
 }
 
-// columnTitle returns the display name of a store's column, or the quoted name if it has
-// none.
+// columnTitle returns a readable, translatable name for a database column, for the message of a failed integrity check.
+// For example, "due_at" gives "the due date". For an unknown column it returns the name in quotation marks.
 func columnTitle(name string) i18n.Text {
 	if t, ok := columnTitles[name]; ok {
 		return t
@@ -86,15 +87,15 @@ var columnTitles = map[string]i18n.Text{
 	"texts_hash":    i18n.T("the texts hash of the procedure"),
 }
 
-// Unreadable returns the reason for stored bytes that cannot be decoded.
+// Unreadable returns a translatable message which says that stored bytes cannot be decoded, with err as the cause.
 func Unreadable(err error) i18n.Text {
 	return i18n.T("the journal entry cannot be decoded: %v", err)
 }
 
-// displayValue prepares a value for a message. A hash is shortened to its first 8 bytes, and a zero value that is not
-// an integer or a boolean is shown as empty.
+// displayValue formats a stored value for the message of a failed integrity check. A hash is shortened to its first 8
+// bytes, and a boolean becomes "set" or "unset". Nil and other zero values become "empty", except for the integer 0.
 func displayValue(v any) any {
-	// A boolean is put into words, because "true" and "false" would not be translated.
+	// Use words that can be translated, unlike "true" and "false".
 	if isSet, ok := v.(bool); ok {
 		if isSet {
 			return i18n.T("set")
@@ -103,7 +104,7 @@ func displayValue(v any) any {
 	}
 
 	value := reflect.ValueOf(v)
-	if !value.IsValid() { // v is nil
+	if !value.IsValid() {
 		return i18n.T("empty")
 	}
 	// The integer 0 is a real count or position, whereas a zero string, time or hash stands for an absent value.
@@ -118,17 +119,18 @@ func displayValue(v any) any {
 	return v
 }
 
-// Chain verifies links one by one, in order and in constant memory. A Chain with only
-// Header set expects the first link.
+// Chain verifies a hash chain, such as a case's journal, in constant memory. Set Header, and then call [Chain.Add] for
+// each element in order, starting with sequence number 1.
 type Chain struct {
 	Header HeaderFunc
 	seq    int64
 	prev   [32]byte
 }
 
-// Add verifies the next link: its number follows without a gap, its hash is that of its
-// bytes, and the bytes contain the same number and the previous link's hash. The error
-// is a *ChainError, and leaves the chain unchanged.
+// Add verifies the next element of the hash chain. The link must have the next sequence number, and link.Hash must be
+// the hash of link.Bytes. The bytes must contain the same sequence number, and the hash of the previous link.
+//
+// If a check fails, Add returns a *ChainError and leaves the chain unchanged.
 func (c *Chain) Add(link Link) error {
 	wantSeq := c.seq + 1
 	broken := func(reason i18n.Text) error { return &ChainError{Seq: wantSeq, Reason: reason} }
@@ -140,7 +142,8 @@ func (c *Chain) Add(link Link) error {
 		return broken(Differs("hash", link.Hash, hash))
 	}
 
-	// The hash covers only the bytes, so they must name the same place in the chain as the store does.
+	// link.Seq is stored beside the bytes, and the hash does not cover it. So check it against the sequence number that
+	// is encoded in the bytes.
 	seq, prev, err := c.Header(link.Bytes)
 	if err != nil {
 		return broken(Unreadable(err))
@@ -157,8 +160,8 @@ func (c *Chain) Add(link Link) error {
 	return nil
 }
 
-// Seq returns the number of the last link, or 0 before the first.
+// Seq returns the sequence number of the last verified link, or 0 if there is none.
 func (c *Chain) Seq() int64 { return c.seq }
 
-// Head returns the hash of the last link, or zero before the first.
+// Head returns the hash of the last verified link, or zero if there is none.
 func (c *Chain) Head() [32]byte { return c.prev }

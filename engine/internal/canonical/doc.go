@@ -1,6 +1,9 @@
-// Package canonical defines the canonical byte format of entries, the hash chain over
-// them, and salted commitments to the values that must stay out of them. It does not
-// know what an entry means: packages casefile and register build their formats on it.
+// Package canonical provides the building blocks of the tamper-evident logs: a deterministic binary encoding, hash
+// chains, and salted commitments that stand in for personal data. Packages journal and configlog build their formats on
+// it, and audits use it to verify hash chains. It does not interpret what it encodes.
+//
+// One encoded journal entry or configuration record is called a frame. A [Writer] encodes a frame, and a [Reader]
+// decodes it.
 //
 // # Canonical form, version 1
 //
@@ -13,11 +16,10 @@
 //	payload = uvarint | zigzag varint | UTF-8 text | 32 bytes | 0x01 (true)
 //	        | field* (a group)
 //
-// Varints are minimal, in little-endian groups of seven bits as in protocol buffers.
-// An instant is the zigzag varint of its microseconds since 1970 UTC. A field with its
-// default value (0, "", false, the zero time, 32 zero bytes, an empty group that is
-// not a list element) is omitted, so adding a field leaves the bytes of all earlier
-// frames unchanged. Each content has exactly one encoding, and Reader rejects any other.
+// Varints are minimal, in little-endian groups of seven bits as in protocol buffers. A time is the zigzag varint of its
+// microseconds since 1970 UTC. A field with its default value (0, "", false, the zero time, 32 zero bytes, an empty
+// group that is not a list element) is omitted, so adding a field leaves the bytes of all earlier frames unchanged. Any
+// content has exactly one encoding, and Reader rejects all others.
 //
 //	w := canonical.NewWriter(nil)
 //	w.Text(1, "moved")

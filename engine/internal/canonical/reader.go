@@ -10,32 +10,34 @@ import (
 // ErrNotCanonical is wrapped by every error that a Reader detects.
 var ErrNotCanonical = errors.New("bytes are not canonical")
 
-// Reader reads one frame field by field, in ascending order of tag. Its first error is
-// sticky: afterwards every method returns a default, so a caller can read all fields and
-// check Done once. It never panics on any input. The strings it returns share one copy
-// of the frame.
+// Reader decodes one frame: a sequence of tagged fields written by a [Writer]. The fields must be read in ascending
+// order of tag.
+//
+// The first error is sticky. After an error, reading a field returns the zero value, so a caller can read all fields
+// and then check [Reader.Done] once. No input makes a Reader panic. The returned strings all share one copy of the
+// frame.
 type Reader struct {
-	b    []byte // the frame or group
-	str  string // a copy of b, made on first use
-	at   int    // where in b the field after the current one begins
-	last uint64 // the highest tag so far
+	b    []byte // the frame, or the nested group, that is being read
+	str  string // b as a string, copied on first use
+	at   int    // the offset in b of the field after the current one
+	last uint64 // the highest tag seen so far
 	err  error
 
-	// The current field. tag is 0 if there is none.
+	// The current field, which is the next one to be read. tag is 0 if there is none.
 	tag     uint64
-	start   int // of the payload in b
+	start   int // the offset of payload in b
 	payload []byte
 }
 
-// NewReader returns a reader of the frame b, which must not change before Done. The
-// reader does not modify b, and the values it returns do not refer to it.
+// NewReader returns a Reader that decodes b. The caller must not modify b before calling Done. The Reader does not
+// modify b, and the values that it returns do not alias b.
 func NewReader(b []byte) *Reader {
 	r := new(Reader) // stays on the caller's stack, because NewReader is inlined
 	r.Reset(b)
 	return r
 }
 
-// Reset starts reading another frame.
+// Reset discards the reader's state, including any error, and starts decoding b.
 func (r *Reader) Reset(b []byte) {
 	*r = Reader{b: b}
 	if len(b) == 0 || b[0] != Version {
@@ -46,7 +48,7 @@ func (r *Reader) Reset(b []byte) {
 	r.advance()
 }
 
-// Uint returns the field with the tag, or 0 if it is absent.
+// Uint reads the unsigned integer field with the given tag. It returns 0 if the field is absent.
 func (r *Reader) Uint(tag uint64) uint64 {
 	payload, ok := r.take(tag)
 	if !ok {
@@ -61,10 +63,11 @@ func (r *Reader) Uint(tag uint64) uint64 {
 	return v
 }
 
-// Int returns the field with the tag, or 0.
+// Int reads the signed integer field with the given tag. It returns 0 if the field is absent.
 func (r *Reader) Int(tag uint64) int64 { return unzigzag(r.Uint(tag)) }
 
-// Bool reports whether the field with the tag is present. Its value must be 1.
+// Bool reads the boolean field with the given tag. False is encoded by omitting the field, so a field that is present
+// must have the value 1.
 func (r *Reader) Bool(tag uint64) bool {
 	switch r.Uint(tag) {
 	case 0:
@@ -76,9 +79,9 @@ func (r *Reader) Bool(tag uint64) bool {
 	return false
 }
 
-// Text returns the field with the tag, or "".
+// Text reads the string field with the given tag. It returns "" if the field is absent.
 func (r *Reader) Text(tag uint64) string {
-	start := r.start // take moves it to the next field
+	start := r.start // save it, because take advances to the next field
 	payload, ok := r.take(tag)
 	if !ok {
 		return ""
@@ -90,9 +93,10 @@ func (r *Reader) Text(tag uint64) string {
 	return r.text(tag, start, payload)
 }
 
-// Item returns the next element of a list of strings. ok is false after the last.
+// Item reads the next element of a list of strings, which is encoded as consecutive fields with the same tag. It
+// returns false at the end of the list, or after an error.
 func (r *Reader) Item(tag uint64) (s string, ok bool) {
-	start := r.start // take moves it to the next field
+	start := r.start // save it, because take advances to the next field
 	payload, ok := r.take(tag)
 	if !ok {
 		return "", false
@@ -105,7 +109,7 @@ func (r *Reader) Item(tag uint64) (s string, ok bool) {
 	return s, true
 }
 
-// Hash returns the field with the tag, or 32 zero bytes.
+// Hash reads the 32-byte hash field with the given tag. It returns 32 zero bytes if the field is absent.
 func (r *Reader) Hash(tag uint64) [32]byte {
 	var zero [32]byte
 	payload, ok := r.take(tag)
@@ -120,21 +124,21 @@ func (r *Reader) Hash(tag uint64) [32]byte {
 	return [32]byte(payload)
 }
 
-// Instant returns the field with the tag in UTC, or the zero time.
+// Instant reads the time field with the given tag, in UTC. It returns the zero time if the field is absent.
 func (r *Reader) Instant(tag uint64) time.Time {
 	payload, ok := r.take(tag)
 	if !ok {
 		return time.Time{}
 	}
 
-	// Unlike in Uint, the value 0 is allowed: it is the start of 1970. So an empty payload needs a test of its own.
+	// Unlike in Uint, the value 0 is valid: it is the start of 1970. An empty payload therefore needs its own check.
 	v, n := uvarint(payload)
 	if n == 0 || n != len(payload) {
 		r.fail("field %d is not a minimally encoded time", tag)
 		return time.Time{}
 	}
 
-	// Writing the time again must give the same bytes, and a Writer omits the zero time.
+	// Reject the zero time. A Writer omits it, so encoding the result again would give different bytes.
 	t := time.UnixMicro(unzigzag(v)).UTC()
 	if t.IsZero() {
 		r.fail("field %d is not a valid time", tag)
@@ -143,11 +147,12 @@ func (r *Reader) Instant(tag uint64) time.Time {
 	return t
 }
 
-// ReadGroup resets g to read the group with the tag. It returns false if the group is
-// absent or a list has no more elements. The caller must check g.Done, or pass its error
-// to Fail.
+// ReadGroup starts reading a group, which is a field that contains nested fields. If the next field has the given tag,
+// ReadGroup resets g to read the nested fields and returns true. For a list of groups, call it until it returns false.
+//
+// Errors in the group are not reported by r. The caller must check g.Done, or pass its result to r.Fail.
 func (r *Reader) ReadGroup(tag uint64, g *Reader) bool {
-	start := r.start // take moves it to the next field
+	start := r.start // save it, because take advances to the next field
 	payload, ok := r.take(tag)
 	if !ok {
 		return false
@@ -158,10 +163,11 @@ func (r *Reader) ReadGroup(tag uint64, g *Reader) bool {
 	return true
 }
 
-// NextTag returns the tag of the next field, or 0 after the last.
+// NextTag returns the tag of the next unread field. It returns 0 at the end of the data, or after an error.
 func (r *Reader) NextTag() uint64 { return r.tag }
 
-// Repeats returns how many fields in a row have the tag of the next one: the length of its list.
+// Repeats returns the length of the list that is about to be read, so that the caller can preallocate a slice. It
+// counts the consecutive fields that have the same tag as the next field, without consuming them.
 func (r *Reader) Repeats() (n int) {
 	if r.tag == 0 {
 		return 0
@@ -172,10 +178,12 @@ func (r *Reader) Repeats() (n int) {
 	return n
 }
 
-// Empty reports whether a group has no fields.
+// Empty reports whether the group being read has no fields. It is meant for a Reader that [Reader.ReadGroup] has set
+// up.
 func (r *Reader) Empty() bool { return len(r.b) == 0 }
 
-// Fail sets the reader's error, unless err is nil or an error is already set.
+// Fail records err as the reader's error, which stops all further reading. It does nothing if err is nil or the reader
+// already has an error.
 func (r *Reader) Fail(err error) {
 	if err == nil {
 		return
@@ -186,8 +194,8 @@ func (r *Reader) Fail(err error) {
 	}
 }
 
-// Done returns the reader's error. An unread field is an error too, so that fields
-// written by a later edition are not silently lost.
+// Done returns the first error that occurred while reading. Call it after reading all known fields. A field that
+// remains unread is an error too, so that data written by a newer release is not silently lost.
 func (r *Reader) Done() error {
 	if r.err == nil && r.tag != 0 {
 		r.fail("field %d is unknown or out of order", r.tag)
@@ -195,7 +203,8 @@ func (r *Reader) Done() error {
 	return r.err
 }
 
-// take consumes the current field and returns its payload, if it has the tag.
+// take consumes the next unread field and returns its payload, if that field has the given tag. Otherwise it consumes
+// nothing and returns false.
 func (r *Reader) take(tag uint64) ([]byte, bool) {
 	if r.tag != tag {
 		return nil, false // the common case, inlined: most fields are absent
@@ -203,15 +212,16 @@ func (r *Reader) take(tag uint64) ([]byte, bool) {
 	return r.pop(), true
 }
 
-// pop is the rare part of take, which is kept out of it so that take can be inlined.
+// pop consumes the next unread field and returns its payload. It is separate from take so that take is small enough to
+// be inlined.
 func (r *Reader) pop() []byte {
 	payload := r.payload
 	r.advance()
 	return payload
 }
 
-// advance parses the following field and makes it the current one. At the end of the data, or if that field is
-// malformed, it leaves no current field.
+// advance parses the tag and length of the field at offset r.at, and makes that field the next one to be read. At the
+// end of the data it sets r.tag to 0. If the field is malformed, it sets r.tag to 0 and records an error.
 func (r *Reader) advance() {
 	r.tag = 0
 	r.payload = nil
@@ -219,7 +229,7 @@ func (r *Reader) advance() {
 		return
 	}
 
-	// The tag 0 is reserved to mean that there is no field. A tag may equal the last one, because a list repeats it.
+	// Tag 0 is reserved to mean "no field". A tag may equal the previous tag, because a list repeats its tag.
 	tag, tagBytes := uvarint(r.b[r.at:])
 	if tagBytes == 0 || tag == 0 || tag < r.last {
 		r.fail("byte %d: the tag is invalid or out of order", r.at)
@@ -240,7 +250,8 @@ func (r *Reader) advance() {
 	r.payload = r.b[start:r.at]
 }
 
-// text returns a payload, which begins at start in r.b, as a part of the one string that all results share.
+// text checks that a field's payload is valid UTF-8, and returns it as a string. The start parameter is the payload's
+// offset in r.b. The result is a substring of one shared copy of r.b, which avoids an allocation for each field.
 func (r *Reader) text(tag uint64, start int, payload []byte) string {
 	if !utf8.Valid(payload) {
 		r.fail("field %d is not valid UTF-8", tag)
@@ -249,7 +260,7 @@ func (r *Reader) text(tag uint64, start int, payload []byte) string {
 	return r.asString()[start : start+len(payload)]
 }
 
-// asString returns the bytes of this frame or group as one string.
+// asString returns r.b as a string. It copies the bytes only on the first call.
 func (r *Reader) asString() string {
 	if r.str == "" {
 		r.str = string(r.b)
@@ -263,7 +274,8 @@ func (r *Reader) fail(format string, args ...any) {
 	}
 }
 
-// uvarint reads a minimally encoded number. n is 0 if p does not start with one.
+// uvarint decodes an unsigned varint from the start of p, and returns its value and its length in bytes. The length is
+// 0 if the varint is truncated, overflows 64 bits, or is longer than necessary.
 func uvarint(p []byte) (v uint64, n int) {
 	for i, b := range p {
 		// Nine bytes hold 63 bits. A tenth may add only one more, and so must be the last.

@@ -6,34 +6,36 @@ import (
 	"time"
 )
 
-// Version is the first byte of every frame of this edition.
+// Version is the version of the encoding. It is the first byte of every encoded frame.
 const Version = 1
 
-// Writer appends the canonical form of one frame to a buffer. Tags must be written in
-// ascending order, and any other order panics because it is a programming error. The
-// zero Writer is not ready: use NewWriter or Reset. It is not safe for concurrent use.
+// Writer encodes one frame: a sequence of tagged fields with exactly one valid encoding, so that it can be hashed.
+// Fields must be written in ascending order of tag; any other order is a programming error, and panics.
+//
+// The zero Writer is not usable; call NewWriter or Reset. A Writer is not safe for concurrent use.
 type Writer struct {
 	b    []byte
 	last uint64 // the last tag written in the current group
 }
 
-// NewWriter starts a frame at the end of dst.
+// NewWriter returns a Writer that appends its output to dst, which may be nil.
 func NewWriter(dst []byte) *Writer {
 	w := new(Writer)
 	w.Reset(dst)
 	return w
 }
 
-// Reset starts a new frame at the end of dst.
+// Reset discards the writer's state, and starts a new encoding that is appended to dst.
 func (w *Writer) Reset(dst []byte) {
 	w.b = append(dst, Version)
 	w.last = 0
 }
 
-// Bytes returns dst with the frame appended. The writer owns it until the next Reset.
+// Bytes returns the buffer that was passed to NewWriter or Reset, with the encoded fields appended. The writer keeps
+// using that buffer until the next Reset.
 func (w *Writer) Bytes() []byte { return w.b }
 
-// Uint writes v unless it is 0.
+// Uint writes an unsigned integer field. The field is omitted if v is 0.
 func (w *Writer) Uint(tag, v uint64) {
 	if v == 0 {
 		return
@@ -42,30 +44,31 @@ func (w *Writer) Uint(tag, v uint64) {
 	w.b = binary.AppendUvarint(w.b, v)
 }
 
-// Int writes v unless it is 0.
+// Int writes a signed integer field. The field is omitted if v is 0.
 func (w *Writer) Int(tag uint64, v int64) { w.Uint(tag, zigzag(v)) }
 
-// Bool writes v unless it is false.
+// Bool writes a boolean field. The field is omitted if v is false.
 func (w *Writer) Bool(tag uint64, v bool) {
 	if v {
 		w.Uint(tag, 1)
 	}
 }
 
-// Text writes s unless it is empty.
+// Text writes a string field. The field is omitted if s is empty.
 func (w *Writer) Text(tag uint64, s string) {
 	if s != "" {
 		w.Item(tag, s)
 	}
 }
 
-// Item writes one element of a list of strings, even an empty one.
+// Item writes one element of a list of strings. Call it with the same tag for each element. Unlike Text, it also writes
+// an empty string.
 func (w *Writer) Item(tag uint64, s string) {
 	w.writeHeader(tag, len(s))
 	w.b = append(w.b, s...)
 }
 
-// Hash writes h unless it is all zero.
+// Hash writes a 32-byte hash field. The field is omitted if h is all zeros.
 func (w *Writer) Hash(tag uint64, h [32]byte) {
 	if h != [32]byte{} {
 		w.writeHeader(tag, len(h))
@@ -73,7 +76,7 @@ func (w *Writer) Hash(tag uint64, h [32]byte) {
 	}
 }
 
-// Instant writes t, truncated to microseconds, unless it is the zero time.
+// Instant writes a time field, truncated to microseconds. The field is omitted if t is the zero time.
 func (w *Writer) Instant(tag uint64, t time.Time) {
 	if t.IsZero() {
 		return
@@ -83,14 +86,16 @@ func (w *Writer) Instant(tag uint64, t time.Time) {
 	w.b = binary.AppendUvarint(w.b, v)
 }
 
-// OpenGroup is a group that has been begun and not ended.
+// OpenGroup is a group of nested fields that is still being written. [Writer.Begin] returns it, and the caller must
+// pass it to [Writer.End] or [Writer.EndOptional].
 type OpenGroup struct {
 	tag   uint64
 	outer uint64 // the Writer's last tag in the enclosing group
-	at    int    // where in the buffer the group begins
+	at    int    // the offset in the buffer at which the group begins
 }
 
-// Begin opens a group, whose fields have tags of their own. Groups may be nested.
+// Begin starts a group, which is a field that contains nested fields. The tags of the nested fields are independent of
+// the tags outside the group. Close the group with [Writer.End] or [Writer.EndOptional]. Groups may be nested.
 func (w *Writer) Begin(tag uint64) OpenGroup {
 	w.checkOrder(tag)
 	g := OpenGroup{tag: tag, outer: w.last, at: len(w.b)}
@@ -98,9 +103,10 @@ func (w *Writer) Begin(tag uint64) OpenGroup {
 	return g
 }
 
-// End closes a group and writes it even if it is empty, as a list element needs.
+// End closes a group of nested fields that [Writer.Begin] started. It writes the group even if it is empty, which is
+// necessary for an element of a list.
 func (w *Writer) End(g OpenGroup) {
-	// The length is known only now, so the payload moves up to make room for the tag and the length.
+	// The length is known only now, so shift the payload to make room for the tag and the length.
 	size := len(w.b) - g.at
 	headerSize := sizeUvarint(g.tag) + sizeUvarint(uint64(size))
 	w.b = slices.Grow(w.b, headerSize)[:len(w.b)+headerSize]
@@ -111,7 +117,7 @@ func (w *Writer) End(g OpenGroup) {
 	w.last = g.outer
 }
 
-// EndOptional closes a group and omits it if it is empty.
+// EndOptional closes a group of nested fields like [Writer.End], but omits the group if it is empty.
 func (w *Writer) EndOptional(g OpenGroup) {
 	if len(w.b) == g.at {
 		w.last = g.outer

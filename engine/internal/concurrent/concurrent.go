@@ -1,6 +1,6 @@
-// Package concurrent has the small tools with which a node does many things at once: a bounded parallel loop, a
-// semaphore that a hung holder cannot block, a wake-up signal, and a list of errors. It knows nothing of stores
-// or cases.
+// Package concurrent provides small concurrency helpers for the engine's internal packages: a bounded parallel loop, a
+// semaphore with a timeout, a wake-up signal, and an error collector. It also defines the retry limit for conflicting
+// writes.
 package concurrent
 
 import (
@@ -9,10 +9,11 @@ import (
 	"time"
 )
 
-// Timeout is how long work for many districts or cases waits for one of them, before it goes on with the others.
+// Timeout is how long an operation on many districts or cases waits for a slow one before it continues with the others.
 const Timeout = time.Second
 
-// Each calls f for 0 to count-1, at most limit at a time, and waits for all calls.
+// Each calls f(0) to f(count-1) concurrently, with at most limit calls running at a time. It returns when all calls
+// have finished.
 func Each(count, limit int, f func(i int)) {
 	var calls sync.WaitGroup
 	slots := make(chan struct{}, limit)
@@ -26,11 +27,12 @@ func Each(count, limit int, f func(i int)) {
 	calls.Wait()
 }
 
-// WorkSlots is a semaphore for work that districts share. Its capacity is the number of slots. A slot passes to the
-// next caller after [Timeout], so a district that hangs cannot keep the others from working.
+// WorkSlots is a semaphore that limits concurrent work across districts. The channel's capacity is the number of slots.
+// A slot is released automatically after [Timeout], so a district that hangs cannot block the others.
 type WorkSlots chan struct{}
 
-// Take waits for a slot, and returns the function that frees it.
+// Take waits for a free slot in the semaphore, and returns a function that releases it. After [Timeout] the slot is
+// released automatically, so that work that hangs cannot block other work. The function then does nothing.
 func (s WorkSlots) Take() (free func()) {
 	s <- struct{}{}
 	overdue := time.AfterFunc(Timeout, func() { <-s })
@@ -41,13 +43,15 @@ func (s WorkSlots) Take() (free func()) {
 	}
 }
 
-// Signal wakes a goroutine that receives from it. Signals that are raised before it receives count as one.
+// Signal is a channel for waking a goroutine. If it is raised several times before the goroutine receives from it, the
+// goroutine wakes only once.
 type Signal chan struct{}
 
 // NewSignal returns a signal that is not raised.
 func NewSignal() Signal { return make(Signal, 1) }
 
-// Raise raises the signal. It never waits.
+// Raise wakes the goroutine that is waiting on the signal. If none is waiting, the next receive from the signal returns
+// at once. Raise never blocks.
 func (s Signal) Raise() {
 	select {
 	case s <- struct{}{}:
@@ -55,7 +59,7 @@ func (s Signal) Raise() {
 	}
 }
 
-// Clear takes back a signal that nobody has received.
+// Clear discards a pending wake-up, if there is one. It never blocks.
 func (s Signal) Clear() {
 	select {
 	case <-s:
@@ -63,7 +67,7 @@ func (s Signal) Clear() {
 	}
 }
 
-// Sleep pauses, and reports whether ctx is still alive.
+// Sleep waits for the given duration, or until ctx is done. It returns false if ctx is done.
 func Sleep(ctx context.Context, pause time.Duration) bool {
 	t := time.NewTimer(pause)
 	defer t.Stop()

@@ -10,85 +10,104 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// BaseCalendar stands in place of a procedure's name for the adoptions of calendars.
+// BaseCalendar is passed instead of a procedure's name to select the adoptions of calendars.
 const BaseCalendar = ""
 
-// Adoption puts a version of a procedure, or a base calendar, in force for some time. Only the keeper of a standard
-// records adoptions; see [State.Keeper].
+// Adoption is a decision to use one version of a procedure, or one calendar, in some districts for a period of time. A
+// province records the adoptions for its member districts, and an independent district records its own; see
+// [State.StandardOwner].
 type Adoption struct {
 	Version  int            `json:"version,omitempty"`
 	Calendar *calendar.Data `json:"calendar,omitempty"`
-	// From is the start. Until is the end, or zero.
+	// From and Until are the start and end of the period. Until is zero if no end is set.
 	From  time.Time `json:"from"`
 	Until time.Time `json:"until,omitzero"`
-	// Districts are covered, with their successors. Without any, a version covers all wards, and a calendar covers
-	// the keeper and all its members.
+	// Districts limits the adoption to these districts and to any district that they merge into. If it is nil, a
+	// procedure version applies to all the province's wards, but not to its departments. A calendar then applies to the
+	// recording district and all its members.
 	Districts []string `json:"districts,omitempty"`
-	// IsFaulty says that this very version was withdrawn, and not the procedure as a whole. Not even an application
-	// that was received before the end gets it then.
+	// IsFaulty means that the adoption was ended because this version is defective. No new case then gets the version,
+	// even if its application was received before Until.
 	IsFaulty bool `json:"faulty,omitempty"`
-	// IsOfFile says that a district file made the last change, so that a file may undo it.
+	// IsOfFile means that the adoption was last changed by loading a district file, so a later file may undo it.
 	IsOfFile bool `json:"file,omitempty"`
-	// By and EndedBy are the authors of the start and the end, as the keeper's register names them.
+	// By and EndedBy are who started and who ended the adoption, in the form of [Record.By].
 	By      string `json:"by"`
 	EndedBy string `json:"ended_by,omitempty"`
 }
 
-// HasEnded reports whether the adoption is never in force from an instant on.
+// HasEnded reports whether the adoption's period is over at the given time. It also returns true for an adoption that
+// was cancelled before its start, and so will never be in force.
 func (a Adoption) HasEnded(at time.Time) bool {
 	return !a.Until.IsZero() && !a.Until.After(calendar.Later(at, a.From))
 }
 
-// IsInForce reports whether an instant is between the start and the end.
+// IsInForce reports whether the given time is in the adoption's period, which includes From and excludes Until.
 func (a Adoption) IsInForce(at time.Time) bool { return !a.From.After(at) && !a.HasEnded(at) }
 
-// Covers reports whether the adoption is meant for a district that follows its standard.
+// Covers reports whether the adoption (a decision to use a procedure version or a calendar) applies to a district,
+// regardless of dates. The adoption must have been recorded by whoever decides for the district; see
+// [State.StandardOwner].
+//
+// If the adoption lists districts, it applies to those, and to their predecessors and successors in a merger. Otherwise
+// a calendar applies to every district, and a procedure version applies to every ward (a member of the province that is
+// not a provincial department).
 func (a Adoption) Covers(district *State) bool {
 	if a.Districts == nil {
 		return a.Calendar != nil || district.Timeline.Latest().IsWard()
 	}
-	// The cases of a continued district may migrate to the versions of its successor.
+	// After a merger, the old district's cases may be migrated to the versions that its successor uses.
 	successor := district.Timeline.Latest().ContinuedBy()
 	return slices.ContainsFunc(a.Districts, district.IsOrContinues) || slices.Contains(a.Districts, successor)
 }
 
-// IsOrContinues reports whether an id is that of the district, or of one of its predecessors.
+// IsOrContinues reports whether the given id names the district of s, or a district that has merged into it.
 func (s *State) IsOrContinues(district string) bool {
 	return district == s.District || slices.Contains(s.Timeline.Latest().Continues(), district)
 }
 
-// Adopted returns the sorted names of the procedures that the register has adopted, without BaseCalendar.
+// Adopted returns the sorted names of the procedures for which this district has ever recorded an [Adoption], a dated
+// decision to use a version.
 func (s *State) Adopted() []string {
 	names := slices.Sorted(maps.Keys(s.adoptions))
 	return slices.DeleteFunc(names, func(name string) bool { return name == BaseCalendar })
 }
 
-// Adoptions returns the adoptions of a procedure or of BaseCalendar, including those that have ended. The caller must
-// not modify them.
+// Adoptions returns this district's recorded decisions to use versions of a procedure, including those that have ended.
+// Pass [BaseCalendar] to get the adoptions of calendars. The caller must not modify the result.
 func (s *State) Adoptions(procedure string) []Adoption { return s.adoptions[procedure] }
 
-// WithAdoptions returns an imagined register that has other adoptions, by procedure. No record can follow it.
+// WithAdoptions returns a hypothetical copy of s in which all adoptions (decisions to use a procedure version) are
+// replaced by the given ones, keyed by procedure name. It is used to check a change before recording it. Records must
+// not be appended to the copy.
 func (s *State) WithAdoptions(adoptions map[string][]Adoption) *State {
 	imagined := *s
 	imagined.adoptions = maps.Clone(adoptions)
 	return &imagined
 }
 
-// IsAdopted reports whether the district has recorded adoptions of a procedure for itself. Until then, the version that
-// it runs counts as a file's adoption.
+// IsAdopted reports whether the district chooses its version of a procedure by adoptions, which are dated decisions to
+// use a version. That is so once it has recorded any such [Adoption] for itself. Until then, the district runs the
+// version that its configuration file set.
+//
+// Release 0.4.0 recorded adoptions without any details. They appear in s.adoptions as a nil list, and count too.
 func (s *State) IsAdopted(procedure string) bool {
 	adoptions, isListed := s.adoptions[procedure]
 	isOfOldRelease := isListed && adoptions == nil
 	return isOfOldRelease || s.HasAdoptionFor(s, procedure)
 }
 
-// HasAdoptionFor reports whether any adoption of a procedure covers a district, at whatever time.
+// HasAdoptionFor reports whether s contains a past, current or future decision that the given district is to use a
+// version of the procedure.
 func (s *State) HasAdoptionFor(district *State, procedure string) bool {
 	return slices.ContainsFunc(s.adoptions[procedure], func(a Adoption) bool { return a.Covers(district) })
 }
 
-// AdoptionFor returns the adoption that a district follows at an instant, or the zero Adoption. Among those that cover
-// it, the highest version wins, and then the latest start.
+// AdoptionFor returns the decision ([Adoption]) that says which version of a procedure a district uses at the given
+// time. The receiver is the state of whoever decides for the district, such as its province.
+//
+// If several adoptions apply, the highest version wins, and then the latest start. If none applies, AdoptionFor returns
+// the zero Adoption.
 func (s *State) AdoptionFor(district *State, procedure string, at time.Time) (best Adoption) {
 	for _, a := range s.adoptions[procedure] {
 		isLater := a.Version == best.Version && !a.From.Before(best.From)
@@ -99,8 +118,13 @@ func (s *State) AdoptionFor(district *State, procedure string, at time.Time) (be
 	return best
 }
 
-// VersionFor returns the version of a procedure that the standard gives a district at an instant, or 0. The keeper
-// itself runs what its file says until the procedure is adopted for it.
+// VersionFor returns the version of a procedure that a district should run at the given time, or 0 if there is none.
+// The receiver is the state of whoever decides for the district: its province, the district itself, or the district
+// that it merged into. See [State.StandardOwner].
+//
+// A province decides by recording an [Adoption], a dated decision to use a version. An independent district may do the
+// same. If it has recorded none for the procedure, the result is the version that it runs now. A district that has
+// merged into an independent district gets the same version as that district.
 func (s *State) VersionFor(district *State, procedure string, at time.Time) int {
 	switch {
 	case !s.IsOrContinues(district.District):
@@ -112,7 +136,9 @@ func (s *State) VersionFor(district *State, procedure string, at time.Time) int 
 	}
 }
 
-// CommonVersion returns the version of a procedure that a ward without a pilot runs at an instant, or 0.
+// CommonVersion returns the version of a procedure that a province has chosen for all its wards (local districts) at
+// the given time. The receiver is the province's state. Versions that were chosen only for named districts are ignored.
+// If several versions are in force the highest wins, and if none is, the result is 0.
 func (s *State) CommonVersion(procedure string, at time.Time) (version int) {
 	for _, a := range s.adoptions[procedure] {
 		if a.Districts == nil && a.IsInForce(at) {
@@ -122,9 +148,10 @@ func (s *State) CommonVersion(procedure string, at time.Time) (version int) {
 	return version
 }
 
-// IsWithdrawn reports whether a version was adopted, and all its adoptions have ended by an instant.
+// IsWithdrawn reports whether a version of a procedure has been taken out of use by the given time. That is so if the
+// version was once chosen for use (adopted), and all its adoptions have ended or were cancelled.
 func (s *State) IsWithdrawn(procedure string, version int, at time.Time) bool {
-	isWithdrawn := s.IsFaulty(procedure, version) // 0.4.0 recorded no ends
+	isWithdrawn := s.IsFaulty(procedure, version) // release 0.4.0 recorded withdrawals, but not the ends of adoptions
 	for _, a := range s.adoptions[procedure] {
 		if a.Version != version {
 			continue
@@ -137,7 +164,8 @@ func (s *State) IsWithdrawn(procedure string, version int, at time.Time) bool {
 	return isWithdrawn
 }
 
-// StartsAndEnds returns the instants, from one on, at which any adoption starts or ends. They ascend without repeats.
+// StartsAndEnds returns the times at which any [Adoption] of a procedure version or calendar starts or ends, in
+// ascending order and without duplicates. Times earlier than the from parameter are left out.
 func (s *State) StartsAndEnds(from time.Time) (instants []time.Time) {
 	for _, name := range append(s.Adopted(), BaseCalendar) {
 		for _, a := range s.adoptions[name] {
@@ -150,17 +178,19 @@ func (s *State) StartsAndEnds(from time.Time) (instants []time.Time) {
 	return slices.CompactFunc(instants, time.Time.Equal)
 }
 
-// setsAdoptions reports whether folding a record writes to State.adoptions.
+// setsAdoptions reports whether applying the record modifies State.adoptions.
 func setsAdoptions(r Record) bool {
 	return r.Kind == AdoptionsKind || r.Kind == string(organisation.AdoptionFact)
 }
 
-// setAdoptions applies a record for which setsAdoptions is true, or returns why it is invalid.
+// setAdoptions applies a record that replaces all adoptions (decisions to use a version) of one procedure or of the
+// calendar. It accepts both AdoptionsKind and the older AdoptionFact of release 0.4.0. It returns why the record is
+// invalid, or the zero Text.
 func (s *State) setAdoptions(r *Record) (reason i18n.Text) {
 	var adoptions []Adoption
 	if r.Kind == AdoptionsKind {
 		reason = r.readBody(&adoptions)
-	} else if r.Key == BaseCalendar { // of a procedure, 0.4.0 recorded only that it was adopted
+	} else if r.Key == BaseCalendar { // for a procedure, 0.4.0 recorded no details, so the list stays nil
 		adoptions = []Adoption{{From: r.At, By: r.By}}
 		reason = r.readBody(&adoptions[0])
 	}

@@ -11,29 +11,38 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Mark identifies a standard by the last record that changed it. The position alone would not do, because a restored
-// register uses positions again.
+// Mark identifies one version of a standard, the configuration that a province shares with its member districts. It
+// holds the position and hash of the last log record that changed the standard. The hash is needed because positions
+// are reused after a database is restored.
 type Mark struct {
 	Position int64  `json:"position"`
 	Hash     string `json:"hash"`
 }
 
-// Copy is the body of a record of [CopyKind]. It says that the register agrees with a standard.
+// Copy records that a district has brought its configuration up to date with its standard. For a member of a province,
+// the standard is the configuration that the province prescribes. For an independent district, it is the district's own
+// schedule of procedure versions. Mark identifies the version of the standard that was copied.
+//
+// Copy is the body of a record of [CopyKind].
 type Copy struct {
 	Mark
-	// Effective is when the versions that were recorded with it came into force in the standard, or zero.
+	// Effective is when the copied procedure versions came into force in the standard. It is zero if no version
+	// changed, or if the change has no such date.
 	Effective time.Time `json:"effective,omitzero"`
-	// Next is when an adoption starts or ends next, or zero.
+	// Next is when a scheduled version or calendar next starts or ends, which makes this copy stale. It is zero if
+	// nothing is scheduled.
 	Next time.Time `json:"next,omitzero"`
-	// At is the instant of the record.
+	// At is the time of the record.
 	At time.Time `json:"-"`
 }
 
-// HasExpired reports whether an adoption has started or ended since the copy was made.
+// HasExpired reports whether the copied configuration is stale because a scheduled change has fallen due, such as the
+// start of a new procedure version.
 func (c Copy) HasExpired(now time.Time) bool { return !c.Next.IsZero() && !c.Next.After(now) }
 
-// StandardOwner returns the district whose register has the standard that this one follows: a member's province, or else
-// the district itself or its successor.
+// StandardOwner returns the id of the district that chooses this district's procedure versions and calendar (its
+// "standard"). For a member of a province, that is the province. For an independent district, it is the district itself
+// or, after a merger, the district that it merged into.
 func (s *State) StandardOwner() string {
 	if org := s.Timeline.Latest(); org.Membership() != nil {
 		return org.Province()
@@ -41,7 +50,8 @@ func (s *State) StandardOwner() string {
 	return cmp.Or(s.Timeline.Latest().ContinuedBy(), s.District)
 }
 
-// StandardOwner is [State.Keeper].
+// StandardOwner returns the id of the district that chooses this district's procedure versions and calendar. For a
+// member of a province, that is the province. Otherwise it is the district itself or, after a merger, its successor.
 func (m *Metadata) StandardOwner() string {
 	if m.IsMember {
 		return m.Province
@@ -49,11 +59,16 @@ func (m *Metadata) StandardOwner() string {
 	return cmp.Or(m.ContinuedBy, m.District)
 }
 
-// Copy returns the latest copy. If the district has joined, left or merged since, it has only the instant of that.
+// Copy describes when the district's configuration was last synchronised with its [State.StandardOwner]. If the
+// district has since joined or left a province, or absorbed another district, only At is set, to the time of that
+// change.
 func (s *State) Copy() Copy { return s.lastCopy }
 
-// MarkFor returns the mark of the standard that the register keeps for a district. Its own lineage has only its
-// adoptions to follow.
+// MarkFor returns the current version of the configuration that s prescribes for the given district. The district is
+// out of date if it last copied a different [Mark].
+//
+// Usually s is a province, and the mark covers everything that it shares with its members. The district may also be s
+// itself, or a district that merged into s. The mark then covers only the choice of procedure versions and calendars.
 func (s *State) MarkFor(district string) Mark {
 	if s.IsOrContinues(district) {
 		return s.adoptedMark
@@ -61,12 +76,20 @@ func (s *State) MarkFor(district string) Mark {
 	return s.standardMark
 }
 
-// IsBehind reports whether the district has yet to copy something from its keeper. It takes constant time.
+// IsBehind reports whether the district must update its configuration from standardOwner, the district that chooses its
+// procedure versions and calendar. For a member of a province, that is the province; see [State.StandardOwner].
+//
+// The result is true if the owner's configuration has changed since the district last copied it, or if a scheduled
+// change has fallen due. IsBehind is cheap enough to call for every command.
 func (s *State) IsBehind(standardOwner *State, now time.Time) bool {
 	return s.lastCopy.Mark != standardOwner.MarkFor(s.District) || s.lastCopy.HasExpired(now)
 }
 
-// IsBehind is [State.IsBehind].
+// IsBehind reports whether the district has yet to copy a change of configuration from standardOwner. For a member of a
+// province, standardOwner is the province. For an independent district, it is the district itself or its successor, and
+// only the choice of procedure versions and calendars counts.
+//
+// It is like [State.IsBehind], but needs only the metadata of the two districts.
 func (m *Metadata) IsBehind(standardOwner *Metadata, now time.Time) bool {
 	mark := standardOwner.Adopted
 	if m.IsMember {
@@ -75,13 +98,19 @@ func (m *Metadata) IsBehind(standardOwner *Metadata, now time.Time) bool {
 	return m.Copy.Mark != mark || m.Copy.HasExpired(now)
 }
 
-// StandardAuthors returns who last changed the standard as a whole, its units and bindings, and its calendar.
+// StandardAuthors returns who last changed a province's standard, the configuration that it prescribes for its member
+// districts. The first result is the author of the last change of any kind. The second is who last changed the
+// prescribed units and roles, and the third is who last changed the calendar.
 func (s *State) StandardAuthors() (last, ofWards, ofCalendar string) {
 	return s.standardBy, s.wardsBy, s.calendars[len(s.calendars)-1].by
 }
 
-// CaughtUpWith returns the first instant at which the register had the versions that its standard gave it at another.
-// The two differ only if a copy was late.
+// CaughtUpWith adjusts a time for looking up the district's procedure versions, to make up for a scheduled change that
+// the district recorded late.
+//
+// For example, a new version is due at 00:00, but the server is down and the district records it at 08:00. An
+// application from 03:00 should still get the new version, so CaughtUpWith turns 03:00 into just after 08:00. Times
+// outside such a delay are returned unchanged.
 func (s *State) CaughtUpWith(instant time.Time) time.Time {
 	for _, late := range slices.Backward(s.datedCopies) {
 		if late.Effective.Before(instant) {
@@ -91,7 +120,8 @@ func (s *State) CaughtUpWith(instant time.Time) time.Time {
 	return instant
 }
 
-// addCopy applies a record of CopyKind, or returns why it is invalid.
+// addCopy applies a record of CopyKind. Such a record says that the district has copied the latest configuration from
+// its [State.StandardOwner], usually its province. It returns why the record is invalid, or the zero Text.
 func (s *State) addCopy(r *Record) (reason i18n.Text) {
 	s.lastCopy = Copy{At: r.At}
 	reason = r.readBody(&s.lastCopy)
@@ -101,7 +131,12 @@ func (s *State) addCopy(r *Record) (reason i18n.Text) {
 	return reason
 }
 
-// noteStandard notes what a record means for the standard that the register keeps or follows.
+// noteStandard tracks changes to the standard, the configuration that a province shares with its member districts. It
+// is called for every record that is applied.
+//
+// If the record changes the standard, noteStandard saves the record's position, hash and author, so that the members
+// can tell that they are out of date. If this district joins or leaves a province, or absorbs another district,
+// noteStandard marks its own copy as out of date.
 func (s *State) noteStandard(r *Record) {
 	kind := organisation.Kind(r.Kind)
 	isOverseer := r.Key == organisation.Administrator || r.Key == organisation.Auditor
@@ -116,27 +151,30 @@ func (s *State) noteStandard(r *Record) {
 		s.wardsBy = r.By
 	case r.Kind == AdoptionsKind:
 		s.adoptedMark = s.standardMark
-	case kind == organisation.MemberFact: // what a member adopted while it was independent must never return
+	case kind == organisation.MemberFact: // versions that the district chose while independent must never apply again
 		s.adoptions = map[string][]Adoption{}
 		s.adoptedMark = Mark{}
 		s.lastCopy = Copy{At: r.At}
-	case kind == organisation.ContinuesFact: // the adoptions of a predecessor cover the district from now on
+	case kind == organisation.ContinuesFact: // versions chosen for the absorbed district now apply to this district too
 		s.lastCopy = Copy{At: r.At}
 	}
 }
 
-// Batch collects the records of one transaction, which may have several authors and instants.
+// Batch builds a sequence of configuration log records to be appended in one transaction. Unlike
+// [State.RecordsForFile], it lets the records have different authors and times.
 type Batch struct {
-	// Records follow the register with which the batch began.
+	// Records holds the records added so far. They continue the log of the State that created the batch.
 	Records []Record
 
-	end State // enough of the state after Records to chain more
+	end State // the log's position and hash after Records; the records' content is not applied
 }
 
-// NewBatch returns an empty batch that continues the register.
+// NewBatch returns an empty [Batch] for building the next records of the configuration log.
 func (s *State) NewBatch() *Batch { return &Batch{end: *s} }
 
-// Add numbers, links and hashes more records. The error wraps ErrBackdated or ErrLeft.
+// Add appends records to the batch with the given author and time, and fills in their positions and hashes. The error
+// wraps ErrBackdated if the time precedes the last record, or ErrLeft if the district has been relocated to another
+// database.
 func (b *Batch) Add(by string, at time.Time, records ...Record) error {
 	chained, err := b.end.chain(records, by, at)
 	for i := range chained {

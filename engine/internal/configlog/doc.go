@@ -1,17 +1,20 @@
-// Package configlog is the append-only log of a district's configuration: its organisation,
-// role bindings, procedure versions, calendar and indicators. Each change is a [Record], and
-// records are hash-chained like the entries of a case. Every decision names the last record
-// before it, so it can be checked again against what was in force that day.
+// Package configlog implements a district's configuration log: the append-only history of its units and staff, role
+// bindings, procedure versions, calendar and indicator set. The engine uses it to find the configuration that was in
+// force at any time. Package districts uses it to record changes, and audits use it to verify them.
 //
-// A [State] is the fold of the records. [State.RecordsForFile] compares it with a district
-// file and returns only the differences. A change takes effect no earlier than it is recorded.
+// Each change is a [Record], and records are hash-chained like the entries of a journal. Every decision on a case notes
+// the position of the last record before it, so an audit can check the decision against the configuration of that time.
+// A change never takes effect before it is recorded.
 //
-// [Metadata] is the little of a State that a question about all districts needs.
+// A [State] is the result of applying all records in order. [State.RecordsForFile] compares a State with a district
+// file, and returns records for the differences:
 //
-// The package does not store records (see store), parse district files (procedure/source)
-// or decide anything (casefile).
-//
-//	state, err := register.Fold(district, records)
-//	more, err := state.RecordsForFile(file, calendar, framework, officer, now) // empty if nothing changed
+//	state, err := configlog.Fold(district, records)
+//	more, err := state.RecordsForFile(file, calendar, indicatorSet, officer, now) // empty if nothing changed
 //	view := state.Timeline.At(instant)
+//
+// [Metadata] is a small summary of a State, for queries across all districts.
+//
+// This package does not store records (see package store), parse district files (package source) or decide on commands
+// (package decider).
 package configlog

@@ -17,61 +17,68 @@ import (
 // EpochKind is the kind of a record that begins an [Epoch].
 const EpochKind = "epoch"
 
-// Epoch is a break in a district's history. The world outside may remember entries, numbers and
-// revocations that the database no longer has, so nothing from before is taken on trust.
+// Epoch marks a break in a district's history, such as a restore from backup, a failover or a relocation to another
+// database. The period until the next break is also called an epoch. Data may have been lost at the break, so the
+// outside world may know of entries, case numbers and revoked credentials that the database no longer has.
 type Epoch struct {
-	// ID is random, so that it differs even if one backup is restored twice.
+	// ID is random, so that restoring the same backup twice gives two different epochs.
 	ID    string `json:"id"`
 	Cause Cause  `json:"cause"`
-	// Position is the last position of the district's log that survived.
+	// Position is the position of the last surviving entry in the district's log of journal entries.
 	Position int64 `json:"position"`
-	// Since is the last instant of which everything is known to have survived.
+	// Since is the time up to which all data is known to have survived.
 	Since time.Time `json:"since"`
-	// LastNumber is the last case number that survived, or "" if none was issued lately. It is never that of a
-	// confidential case.
+	// LastNumber is the number of the last surviving case that is not confidential. It is "" if no such case was found
+	// among the recent entries.
 	LastNumber string `json:"last_number,omitempty"`
-	// NeedsApproval pauses the district's outbound messages until a record of [ApprovalKind] follows.
+	// NeedsApproval means that the district sends no messages until an administrator approves the epoch, with a record
+	// of [ApprovalKind].
 	NeedsApproval bool `json:"needs_approval,omitempty"`
-	// Occasion identifies what caused the epoch, so that several nodes that detect it begin only one.
+	// Occasion identifies the incident, so that several servers that detect it begin only one epoch.
 	Occasion string `json:"occasion,omitempty"`
 
-	// By, At and Record are the author, the instant and the position of the epoch's record.
+	// By, At and Record are the author, time and position of the configuration log record that began the epoch.
 	By     string    `json:"-"`
 	At     time.Time `json:"-"`
 	Record int64     `json:"-"`
 }
 
-// Cause says why an epoch began.
+// Cause says what caused an [Epoch], a break in a district's history.
 type Cause string
 
-// The causes of an epoch. Only Left and Joined lose nothing.
+// The causes of an [Epoch], a break in a district's history. With every cause except Left and Joined, data may have
+// been lost.
 const (
-	Restored   Cause = "restore"   // the database is a copy of another
-	Promoted   Cause = "promotion" // a standby took over, and no node has seen that anything is missing
-	FailedOver Cause = "failover"  // a standby took over that lacks something which a node has seen
-	Shrunk     Cause = "shrunk"    // a node found a log or a register shorter than it had seen it
-	Declared   Cause = "declared"  // the operator has declared it
-	Left       Cause = "left"      // the district was handed to another database, and is closed here
-	Joined     Cause = "joined"    // the district has arrived from the database that it left
-	Reopened   Cause = "reopened"  // the move was called off, and the district is open again where it had left
+	Restored   Cause = "restore"   // the database is a copy, such as a restored backup
+	Promoted   Cause = "promotion" // a standby database took over, and no server has noticed missing data
+	FailedOver Cause = "failover"  // a standby database took over, and lacks data that a server has seen
+	Shrunk     Cause = "shrunk"    // a server found that a log had become shorter
+	Declared   Cause = "declared"  // the operator declared a possible loss of data
+	Left       Cause = "left"      // the district was relocated to another database, and is closed here
+	Joined     Cause = "joined"    // the district was relocated to this database
+	Reopened   Cause = "reopened"  // the relocation was called off, and the district is open again in its old database
 )
 
-// IsLoss reports whether what was done between an epoch's Since and its At may be lost.
+// IsLoss reports whether an epoch (a break in a district's history) with this cause may have lost the work done between
+// Epoch.Since and Epoch.At. Only the two sides of a relocation to another database are known to lose nothing.
 func (c Cause) IsLoss() bool { return c != Left && c != Joined }
 
-// mark returns what the epoch adds to a case number. It has digits only, so that it can be read
+// mark returns a tag derived from the epoch's id, such as "R482913". The tag is added to case numbers after a break
+// such as a restore, so that they cannot repeat the numbers of lost cases. It uses digits so that it is easy to read
 // out over the telephone.
 func (e Epoch) mark() string {
 	return fmt.Sprintf("R%06d", crc32.ChecksumIEEE([]byte(e.ID))%1_000_000)
 }
 
-// ErrLeft means that a district cannot change, because it has left for another database.
+// ErrLeft is returned for an attempt to change a district that has been relocated to another database.
 var ErrLeft = errors.New("the district has left this database")
 
-// Epochs returns the epochs in the order of their records. The caller must not modify them.
+// Epochs returns the breaks in the district's history, such as restores and failovers, oldest first. The caller must
+// not modify the result.
 func (s *State) Epochs() []Epoch { return s.epochs }
 
-// Epoch returns the latest epoch, or the zero Epoch if the history is unbroken.
+// Epoch returns the latest break in the district's history, such as a restore or a failover. It returns the zero Epoch
+// if there has been none.
 func (s *State) Epoch() Epoch {
 	if len(s.epochs) == 0 {
 		return Epoch{}
@@ -79,14 +86,18 @@ func (s *State) Epoch() Epoch {
 	return s.epochs[len(s.epochs)-1]
 }
 
-// LastSignOut returns the latest epoch that has ended all sessions, or the zero Epoch. Every epoch does so, unless its
-// cause is Promoted.
+// LastSignOut returns the latest epoch (a break such as a database restore) that signed out all users, or the zero
+// Epoch if there is none. Every epoch signs users out unless its cause is [Promoted], a failover with no known loss of
+// data.
 func (s *State) LastSignOut() Epoch {
 	return s.lastEpoch(func(e Epoch) bool { return e.Cause != Promoted })
 }
 
-// LastRestore returns the latest epoch that needed approval and may have lost work, or the zero Epoch. The record of
-// what was sent before it is incomplete.
+// LastRestore returns the latest break in the district's history that may have lost data and needed an administrator's
+// approval, such as a restore from backup. It returns the zero Epoch if there is none.
+//
+// Notifications need this, because the database may have no record of messages that were sent shortly before such a
+// break.
 func (s *State) LastRestore() Epoch {
 	return s.lastEpoch(func(e Epoch) bool { return e.NeedsApproval && e.Cause.IsLoss() })
 }
@@ -100,34 +111,43 @@ func (s *State) lastEpoch(matches func(Epoch) bool) Epoch {
 	return Epoch{}
 }
 
-// IsApproved reports whether an epoch needs no approval, or has one. An approval covers all earlier epochs.
+// IsApproved reports whether the epoch e (a break such as a database restore) has been approved by an administrator, or
+// needs no approval. One approval covers all earlier epochs.
 func (s *State) IsApproved(e Epoch) bool { return !e.NeedsApproval || e.Record < s.approval }
 
-// AwaitsApproval reports whether the district must send nothing and accept no token, because nobody has confirmed yet
-// that this database is the one in use. A district that has left waits for nothing.
+// AwaitsApproval reports whether the district is waiting for an administrator to confirm, for example after a restore,
+// that this database is the one in use. Until then, the district must not send messages or accept tokens. It returns
+// false for a district that has been relocated to another database.
 func (s *State) AwaitsApproval() bool { return !s.IsApproved(s.LastSignOut()) }
 
-// KeepsTokens reports whether the tokens that were issued in an epoch, or before the first for "", are valid once the
-// district is approved.
+// KeepsTokens reports whether this database still accepts the access tokens that were issued in the given epoch. An
+// epoch is the period since a break such as a restore, and each token carries the id of its epoch. The id is "" before
+// the first break.
+//
+// It returns false for an unknown epoch, because the log then has no record of the token. It also returns false if the
+// district has been relocated to another database. The caller must also check [State.AwaitsApproval].
 func (s *State) KeepsTokens(epoch string) bool {
 	isKnown := epoch == "" || slices.ContainsFunc(s.epochs, func(e Epoch) bool { return e.ID == epoch })
 	return isKnown && !s.HasLeft()
 }
 
-// EndOfLog is a position after every entry.
+// EndOfLog is a position after every journal entry. Pass it to [State.LossBefore] to get the latest possible loss of
+// data.
 const EndOfLog = math.MaxInt64
 
-// LossBefore returns the latest epoch that may have lost work and began before the entry at a position of the log was
-// written. It returns the zero Epoch if there is none.
+// LossBefore returns the last possible loss of data, such as a restore from backup, that happened before a given
+// journal entry was written. The argument is the entry's position in the district's log, or [EndOfLog] to get the
+// latest loss. LossBefore returns the zero Epoch if there is none.
 func (s *State) LossBefore(position int64) Epoch {
 	return s.lastEpoch(func(e Epoch) bool { return e.Cause.IsLoss() && e.Position < position })
 }
 
-// HasLeft reports whether the district is closed, because it is kept in another database now.
+// HasLeft reports whether the district has been relocated to another database, and is therefore closed in this one.
 func (s *State) HasLeft() bool { return s.Epoch().Cause == Left }
 
-// KnownUntil returns now, or the earlier time at which the district left. Its cases go on in another database, so no
-// later time may count against them here.
+// KnownUntil returns the time up to which this database knows the history of the district's cases. That is the given
+// current time, unless the district has been relocated to another database before then. In that case it is the time of
+// the relocation. The cases continue elsewhere, so they must not become late here after that time.
 func (s *State) KnownUntil(now time.Time) time.Time {
 	if s.HasLeft() && s.Epoch().At.Before(now) {
 		return s.Epoch().At
@@ -135,27 +155,37 @@ func (s *State) KnownUntil(now time.Time) time.Time {
 	return now
 }
 
-// HeadBeforeEpochs returns the hash of the last record that is neither an epoch nor an approval. A restore
-// or a move does not change it.
+// HeadBeforeEpochs returns the hash of the last record in the configuration log, ignoring the records of epochs and
+// their approvals. Restoring or relocating a district adds only such records, so this hash identifies the same
+// configuration before and after.
 func (s *State) HeadBeforeEpochs() [32]byte { return s.headBeforeEpochs }
 
-// SharedUpTo returns the last position up to which a log that was read in an epoch, or before the
-// first for "", is known to agree with this district's, which ends at end.
+// SharedUpTo tells a client how much of the district's log of entries, as it once read it, is still valid. A break such
+// as a restore from backup can replace the end of the log. The result is the last position that is known to be
+// unchanged.
+//
+// The epoch parameter is the id of the latest break ([Epoch]) when the client read the log, or "" if there was none.
+// The end parameter is the log's current last position, and is returned if there has been no break since. The result is
+// 0 if the epoch is unknown.
 func (s *State) SharedUpTo(epoch string, end int64) int64 {
-	index := slices.IndexFunc(s.epochs, func(e Epoch) bool { return e.ID == epoch }) // -1 for "" too
+	// For "", index is -1, so that next is the first epoch.
+	index := slices.IndexFunc(s.epochs, func(e Epoch) bool { return e.ID == epoch })
 	if index < 0 && epoch != "" {
-		return 0 // the epoch itself is lost, and with it where it branched off
+		return 0 // the epoch's own record was lost, so it is unknown where the logs diverged
 	}
 
-	// The two logs may differ from where the next epoch began.
+	// The two logs may differ after the point at which the next epoch began.
 	if next := index + 1; next < len(s.epochs) {
 		return s.epochs[next].Position
 	}
 	return end
 }
 
-// RecordsForEpoch is like RecordsForFile for the beginning of an epoch. It is dated after the
-// previous one, because a commit names its epoch by that instant.
+// RecordsForEpoch returns the configuration log record that marks a break in the district's history, such as a restore
+// from backup. Each break begins a new [Epoch]. RecordsForEpoch does not modify s.
+//
+// Commits identify an epoch by its time, so no two epochs may have the same time. If necessary, the record is dated
+// just after the previous epoch.
 func (s *State) RecordsForEpoch(e Epoch, by string, at time.Time) ([]Record, error) {
 	body, err := json.Marshal(e)
 	if err != nil {
@@ -165,7 +195,8 @@ func (s *State) RecordsForEpoch(e Epoch, by string, at time.Time) ([]Record, err
 	return s.chain([]Record{{Kind: EpochKind, Key: e.ID, Body: string(body)}}, by, at)
 }
 
-// addEpoch begins a recorded epoch, or returns why it is invalid.
+// addEpoch applies a record of EpochKind, which marks a break such as a database restore. It returns why the record is
+// invalid, or the zero Text.
 func (s *State) addEpoch(r *Record) (reason i18n.Text) {
 	epoch := Epoch{By: r.By, At: r.At, Record: r.Position}
 	if reason := r.readBody(&epoch); !reason.IsZero() {
@@ -179,7 +210,8 @@ func (s *State) addEpoch(r *Record) (reason i18n.Text) {
 	return i18n.Text{}
 }
 
-// addApproval applies a recorded approval, or returns why it is invalid.
+// addApproval applies a record in which an administrator approves the database after a break such as a restore. The
+// record's key must be the id of [State.LastSignOut]. It returns why the record is invalid, or the zero Text.
 func (s *State) addApproval(r *Record) (reason i18n.Text) {
 	if id := s.LastSignOut().ID; id != r.Key {
 		return canonical.Differs("key", r.Key, id)
@@ -188,8 +220,11 @@ func (s *State) addApproval(r *Record) (reason i18n.Text) {
 	return i18n.Text{}
 }
 
-// epochMark returns the mark in the number of a case opened at an instant, or "". Numbers count
-// by the day, so only those of the day on which an epoch began may have been issued already.
+// epochMark returns a tag, such as "R482913-", to put in a new case's number after a break such as a restore from
+// backup. The tag keeps the case from getting the same number as a case that was lost in the break.
+//
+// It returns "" unless the case is opened later on the same local day as a break. Later days need no tag, because case
+// numbers include the date.
 func (s *State) epochMark(opened time.Time, toLocal func(time.Time) time.Time) string {
 	for _, epoch := range slices.Backward(s.epochs) {
 		if !epoch.At.Before(opened) {
@@ -205,8 +240,12 @@ func (s *State) epochMark(opened time.Time, toLocal func(time.Time) time.Time) s
 	return ""
 }
 
-// ChildMark returns the mark in the number of a child that is opened in the epoch, such as "R482913.", or "". A parent
-// that is older than a loss may have had other children, so the mark is needed on any later day too.
+// ChildMark returns a tag, such as "R482913.", to put in the number of a new child case after a loss of data. Children
+// are numbered by counting them. If a restore has lost some children of a case, a new child would otherwise reuse a
+// lost child's number.
+//
+// The receiver describes the restore or other break. ChildMark returns "" if there was no break, if it cannot have lost
+// data, or if the parent case was opened after it.
 func (e Epoch) ChildMark(parentOpened time.Time) string {
 	if e.ID != "" && e.Cause.IsLoss() && !parentOpened.After(e.At) {
 		return e.mark() + "."

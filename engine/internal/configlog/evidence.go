@@ -9,27 +9,33 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// The kinds of records that are only evidence of who did what. They put nothing in force, so no
-// case has to look at them.
+// Kinds of "evidence" records. These record who did what, but do not change the staff, calendar or rules in force, so
+// existing cases need not be re-examined for them.
 const (
-	TokenKind      = "token"      // a token was issued; the key is its id
+	TokenKind      = "token"      // an access token was issued; the key is its id
 	InvitationKind = "invitation" // a link to set a password was issued
 	WebhookKind    = "webhook"    // a webhook was added, changed or removed; the key is its id
-	ApprovalKind   = "approval"   // the epochs so far were approved; the key is the id of [State.LastSignOut]
-	OmissionKind   = "omission"   // a scheduled file was not recorded, or not all of it; the key is its id
-	ScheduleKind   = "schedule"   // changes were scheduled for a date, or are no longer scheduled
-	OverridesKind  = "overlay"    // a file describes the calendar in force in another way
-	TitleKind      = "title"      // the district got the title in the body
-	WithdrawalKind = "withdrawal" // a version of a procedure was withdrawn as faulty, or that was lifted
-	AdoptionsKind  = "adoptions"  // the body has every adoption of the procedure in the key
-	CopyKind       = "copy"       // the register was reconciled with the standard of the district in the key
+	// ApprovalKind records that an administrator confirmed the database for use after a break such as a restore. The
+	// key is the id of that break; see [State.LastSignOut].
+	ApprovalKind = "approval"
+	OmissionKind = "omission" // a scheduled district file was dropped, wholly or partly; the key is its id
+	ScheduleKind = "schedule" // changes were scheduled for a date, or removed from the schedule
+	// the calendar is unchanged, but which of its parts are the district's own has changed
+	OverridesKind  = "overlay"
+	TitleKind      = "title"      // the district's title changed; the body is the new title
+	WithdrawalKind = "withdrawal" // a version of a procedure was withdrawn as faulty, or reinstated
+	// the body replaces all decisions on which versions of a procedure to use; the key is its name
+	AdoptionsKind = "adoptions"
+	// the district copied shared configuration, such as its province's; the key names the source
+	CopyKind = "copy"
 )
 
-// The kinds of evidence that only 0.4.0 wrote, about the external cases that it stored.
+// Kinds of records that only release 0.4.0 wrote. That release could import lists of external cases, which other
+// government systems manage.
 const (
-	ListKind         = "list"          // a list of an official system was loaded
-	ListErasureKind  = "list-erasure"  // the applicant of the external case whose code is the key was erased
-	ListReminderKind = "list-reminder" // a leader reminded the holder of the external case whose code is the key
+	ListKind         = "list"          // a list of external cases was imported
+	ListErasureKind  = "list-erasure"  // an applicant's data was erased; the key is the external case's code
+	ListReminderKind = "list-reminder" // a leader sent a reminder to the assignee; the key is the external case's code
 )
 
 func isEvidence(kind string) bool {
@@ -41,7 +47,8 @@ func isEvidence(kind string) bool {
 	return false
 }
 
-// List is the body of a record of ListKind.
+// List describes a list of cases that release 0.4.0 imported from another government system. It is the body of a record
+// of ListKind.
 type List struct {
 	System string        `json:"system"`
 	Day    calendar.Date `json:"day"`
@@ -50,42 +57,52 @@ type List struct {
 	Digest string        `json:"digest"`
 }
 
-// Credential is a token or an invitation, without its secret.
+// Credential describes an access token or an invitation that was issued, without its secret. It is the body of a record
+// of TokenKind or InvitationKind.
 type Credential struct {
 	Officer string    `json:"officer"`
 	Until   time.Time `json:"until"`
-	// Service is set in place of Officer for the token of a service: its name, and what it may do.
+	// Service is set instead of Officer if the token belongs to a program. It holds the program's name and permissions.
 	Service json.RawMessage `json:"service,omitempty"`
 }
 
-// Webhook is a webhook, without its secret and the path of its address.
+// Webhook describes a webhook that was added, changed or removed. It is the body of a record of WebhookKind, and omits
+// the webhook's secret and the path of its URL.
 type Webhook struct {
 	Host      string `json:"host"`
 	IsRemoved bool   `json:"removed,omitempty"`
 	IsChanged bool   `json:"changed,omitempty"`
 }
 
-// Omission is what was left out of a scheduled file.
+// Omission records that a scheduled change of configuration was not carried out, or was carried out only in part. The
+// change was a district's configuration file, and On is the date for which it was scheduled. Omission is the body of a
+// record of OmissionKind.
 type Omission struct {
 	On calendar.Date `json:"on"`
-	// Conflicts names the things in which the file yielded to other changes. Without any, the whole file was discarded.
+	// Conflicts describes the parts of the file that were skipped because they conflicted with other changes. If it is
+	// empty, the whole file was discarded.
 	Conflicts []i18n.Text `json:"conflicts,omitempty"`
 }
 
-// Evidence returns a record of one of these kinds for [State.RecordsForEvidence]. body must be its Credential,
-// Webhook, Omission, Schedule, Withdrawal, Copy, adoptions or title, or an empty struct for an approval.
+// Evidence returns a record of an administrative act, such as issuing a token, with body encoded as JSON. Pass the
+// record to [State.RecordsForEvidence] to prepare it for the configuration log.
+//
+// The body must suit the kind: a Credential, Webhook, Omission, Schedule, Withdrawal or Copy, a slice of Adoption, a
+// title, or an empty struct for an approval.
 func Evidence(kind, key string, body any) Record {
-	text, _ := json.Marshal(body) // these types cannot fail
+	text, _ := json.Marshal(body) // marshalling these types cannot fail
 	return Record{Kind: kind, Key: key, Body: string(text)}
 }
 
-// RecordsForEvidence is like RecordsForFile for records that [Evidence] made.
+// RecordsForEvidence prepares records that [Evidence] created to be appended to the configuration log. It fills in
+// their author, time, positions and hashes, in place. It does not modify s.
 func (s *State) RecordsForEvidence(records []Record, by string, at time.Time) ([]Record, error) {
 	return s.chain(records, by, at)
 }
 
-// addEvidence applies a record of evidence, or returns why it is invalid. Of some kinds the state keeps nothing, and
-// their bodies are only checked.
+// addEvidence applies a record of an administrative act, such as issuing a token or scheduling a change. For kinds that
+// do not affect the state, it only checks that the body can be decoded. It returns why the record is invalid, or the
+// zero Text.
 func (s *State) addEvidence(rec *Record) (reason i18n.Text) {
 	switch rec.Kind {
 	case ListKind, ListErasureKind, ListReminderKind:
@@ -96,7 +113,7 @@ func (s *State) addEvidence(rec *Record) (reason i18n.Text) {
 	case ScheduleKind:
 		return s.addSchedule(rec)
 	case OverridesKind:
-		// The description is kept as text, to be handed back by [State.LatestOverrides], and is not parsed here.
+		// Keep the JSON unparsed. It is only handed back by [State.LatestOverrides].
 		s.overrides = rec.Body
 		return i18n.Text{}
 	case OmissionKind:
@@ -106,22 +123,25 @@ func (s *State) addEvidence(rec *Record) (reason i18n.Text) {
 	}
 }
 
-// addWebhook applies a record of WebhookKind, or returns why it is invalid.
+// addWebhook applies a record of WebhookKind, and remembers its author for [State.WebhookAuthor]. It returns why the
+// record is invalid, or the zero Text.
 func (s *State) addWebhook(r *Record) (reason i18n.Text) {
 	var webhook Webhook
 	if reason := r.readBody(&webhook); !reason.IsZero() {
 		return reason
 	}
 
-	// A webhook is suspended when its last author loses the right to change it. Whoever removes it does not become
-	// its author, because a removal that then fails must not end a suspension.
+	// A webhook is suspended while its author lacks the right to change it. Do not make the officer who removes a
+	// webhook its author. The removal may fail after it has been recorded, and the new author's rights would then end
+	// the suspension.
 	if !webhook.IsRemoved {
 		s.webhooks = append(slices.Clip(s.webhooks), Record{Key: r.Key, By: r.By, At: r.At})
 	}
 	return i18n.Text{}
 }
 
-// WebhookAuthor returns the author and the instant of a webhook's addition or last change, or zeros if there is none.
+// WebhookAuthor returns who last added or changed the webhook with the given id, and when. It returns zero values if
+// the configuration log has no such record.
 func (s *State) WebhookAuthor(id string) (by string, at time.Time) {
 	for _, r := range slices.Backward(s.webhooks) {
 		if r.Key == id {

@@ -6,17 +6,21 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// HoursChange says from when the office hours of a new calendar apply in a district.
+// HoursChange says on which day a district's new office hours begin. Earlier days keep the old hours, so that past
+// working time is not recalculated.
 type HoursChange struct {
 	// From is the first day of the new hours.
 	From calendar.Date
-	// IsStated means that a district file names that day. It then also applies to hours that the district has already,
-	// whose first day it corrects.
+	// IsStated means that the district's configuration file gives the date explicitly. Such a file can also correct the
+	// start date of the current hours, by giving the same hours with another date.
 	IsStated bool
 }
 
-// Apply returns next with the office hours of earlier days: those before c.From keep what current gives them. current
-// is nil for a new district, which has no earlier days. The error is a *calendar.InputError.
+// Apply keeps a change of office hours from altering the past when a district's calendar is replaced. It returns the
+// new calendar, except that days before c.From keep the office hours of the current calendar.
+//
+// A new district has no current calendar (nil), and gets the new calendar unchanged. Any error is a
+// *calendar.InputError.
 func (c HoursChange) Apply(current, next *calendar.Calendar) (*calendar.Calendar, error) {
 	if current == nil {
 		return next, nil
@@ -24,9 +28,9 @@ func (c HoursChange) Apply(current, next *calendar.Calendar) (*calendar.Calendar
 
 	data := next.Data()
 	earlier := c.earlierHours(current.Data(), data.Sessions)
-	// Hours that ended before the calendar begins concern none of its dates.
+	// Drop hours that ended before the new calendar's first date.
 	earlier = slices.DeleteFunc(earlier, func(e calendar.EarlierSessions) bool { return e.Until < data.From })
-	if len(earlier)+len(data.Earlier) == 0 { // next is right as it is, and need not be indexed again
+	if len(earlier)+len(data.Earlier) == 0 { // neither has earlier hours, so avoid rebuilding next
 		return next, nil
 	}
 
@@ -34,17 +38,21 @@ func (c HoursChange) Apply(current, next *calendar.Calendar) (*calendar.Calendar
 	return calendar.New(data)
 }
 
-// earlierHours returns, as a new list, the hours that precede the sessions once those replace the ones of current.
+// earlierHours returns the list of past office hours for a calendar whose hours are about to change. The sessions
+// parameter gives the new hours, which begin on the day c.From.
+//
+// The result is a new list, oldest first. It holds current.Earlier followed by the outgoing hours, cut off after the
+// day before c.From. If the hours are unchanged, nothing is added.
 func (c HoursChange) earlierHours(current calendar.Data, sessions []calendar.Sessions) []calendar.EarlierSessions {
 	earlier := slices.Clone(current.Earlier)
 	if !sameSessions(current.Sessions, sessions) {
 		earlier = append(earlier, calendar.EarlierSessions{Sessions: current.Sessions})
-	} else if !c.IsStated || len(earlier) == 0 { // there is no first day to set or to correct
+	} else if !c.IsStated || len(earlier) == 0 { // the hours are unchanged, and there is no start date to correct
 		return earlier
 	}
 
-	// The new hours replace all that began on their first day or later. Those that are then last end on the day before.
-	// The oldest hours have no first day, so they stay.
+	// Drop the periods that begin on or after c.From, because the new hours replace them. End the last remaining period
+	// on the day before c.From. The oldest period has no start date, so it always remains.
 	lastDay := c.From - 1
 	for len(earlier) > 1 && earlier[len(earlier)-2].Until >= lastDay {
 		earlier = earlier[:len(earlier)-1]
@@ -52,15 +60,17 @@ func (c HoursChange) earlierHours(current calendar.Data, sessions []calendar.Ses
 	last := len(earlier) - 1
 	earlier[last].Until = lastDay
 
-	// A change that is undone before its first day leaves no trace. A stated day is kept even so, because the same file,
-	// loaded again, would otherwise move the end of still earlier hours to it.
+	// The last remaining period has the same hours as the new ones if a change is undone before its first day. Drop
+	// that period, unless the configuration file states c.From. Otherwise, loading that file again would move the end
+	// of an even earlier period to that day.
 	if !c.IsStated && sameSessions(earlier[last].Sessions, sessions) {
 		return earlier[:last]
 	}
 	return earlier
 }
 
-// HoursBegan returns the first day of a calendar's latest office hours.
+// HoursBegan returns the day on which a calendar's latest office hours begin. If the hours have never changed, that is
+// the calendar's first day.
 func HoursBegan(data calendar.Data) calendar.Date {
 	if len(data.Earlier) == 0 {
 		return data.From
@@ -68,7 +78,8 @@ func HoursBegan(data calendar.Data) calendar.Date {
 	return data.Earlier[len(data.Earlier)-1].Until + 1
 }
 
-// HasSameHours reports whether two calendars have the same regular working days and hours, now and earlier.
+// HasSameHours reports whether two calendars have the same regular working days and office hours, both currently and in
+// all earlier periods. It ignores holidays.
 func HasSameHours(a, b calendar.Data) bool {
 	sameEarlier := func(x, y calendar.EarlierSessions) bool {
 		return x.Until == y.Until && sameSessions(x.Sessions, y.Sessions)
@@ -82,8 +93,12 @@ func sameSessions(a, b []calendar.Sessions) bool {
 	})
 }
 
-// FollowHours returns the earlier hours of a member whose province has changed its calendar from before to after. The
-// member keeps its own past up to the first day on which those two differ.
+// FollowHours merges a change of a province's office hours into the history of one of its districts. The arguments are
+// the district's current calendar, and the province's old and new calendars. The result is the district's new list of
+// past office hours (calendar.Data.Earlier).
+//
+// The district keeps its own past hours until the first day on which the province's two calendars differ. From that day
+// on, it uses the hours of the new calendar.
 func FollowHours(member, before, after calendar.Data) []calendar.EarlierSessions {
 	if HasSameHours(member, before) {
 		return after.Earlier
@@ -104,7 +119,7 @@ func FollowHours(member, before, after calendar.Data) []calendar.EarlierSessions
 	return append(own, slices.DeleteFunc(slices.Clone(after.Earlier), isPast)...)
 }
 
-// hoursOn returns the regular office hours that are in force on a day.
+// hoursOn returns the regular weekly office hours that apply on the given day. It ignores holidays.
 func hoursOn(data calendar.Data, day calendar.Date) []calendar.Sessions {
 	for _, earlier := range data.Earlier {
 		if day <= earlier.Until {

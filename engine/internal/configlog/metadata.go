@@ -13,14 +13,19 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Metadata is what a question about all districts needs of one register. The registers of a country
-// would take seconds to read, and too much memory to keep. It must not be changed.
+// Metadata is a small summary of a district's configuration, for queries across all districts. Reading the full
+// configuration logs of a whole country would take seconds, and caching them would take too much memory. Metadata
+// values are shared, and must not be modified.
+//
+// Continues lists the districts that were merged into this one, and ContinuedBy names the district that this one was
+// merged into. HasLeft means that the district was relocated to another database. IsMember means that it takes its
+// configuration from its province.
 type Metadata struct {
 	District string `json:"district"`
-	// Title is [State.Title].
+	// Title is the district's display name.
 	Title i18n.Text `json:"title,omitzero"`
-	// Position is that of the last record. Began and ChangedAt are the instants of the first, and of the last
-	// that is more than evidence.
+	// Position is the position of the last record in the configuration log. Began is the time of the first record.
+	// ChangedAt is [State.ChangedAt].
 	Position  int64     `json:"position"`
 	Began     time.Time `json:"began"`
 	ChangedAt time.Time `json:"changed_at"`
@@ -32,39 +37,47 @@ type Metadata struct {
 	OnlyOversees bool     `json:"only_oversees,omitempty"`
 	IsDepartment bool     `json:"is_department,omitempty"`
 	HasLeft      bool     `json:"has_left,omitempty"`
-	HasLists     bool     `json:"has_lists,omitempty"` // the register has records on the external cases of 0.4.0
-	IsProvince   bool     `json:"is_province,omitempty"`
-	IsMember     bool     `json:"is_member,omitempty"`
-	// Standard and Adopted are [State.MarkFor] a member and for the district itself. Copy is [State.Copy].
+	// HasLists is true if the log mentions cases that release 0.4.0 imported from other systems.
+	HasLists   bool `json:"has_lists,omitempty"`
+	IsProvince bool `json:"is_province,omitempty"`
+	IsMember   bool `json:"is_member,omitempty"`
+	// These fields show whether a district has yet to copy a change of shared configuration; see [Metadata.IsBehind].
+	// Standard is the current version of what a province shares with its member districts. Adopted is the current
+	// version of this district's own choice of procedure versions and calendars. Copy is the version that this district
+	// last copied.
 	Standard Mark `json:"standard,omitzero"`
 	Adopted  Mark `json:"adopted,omitzero"`
 	Copy     Copy `json:"copy,omitzero"`
-	// DecidedUntil is when the first provisional year of the calendar begins, or else when it ends.
+	// DecidedUntil is the time up to which the calendar's holidays are officially decided.
 	DecidedUntil time.Time `json:"decided_until,omitzero"`
-	// LastLoss is when the last epoch began before which work may have been lost, or zero.
+	// LastLoss is the time of the latest epoch, such as a restore, that may have lost data. It is zero if there is
+	// none.
 	LastLoss time.Time `json:"last_loss,omitzero"`
-	// UnapprovedSince is when the epoch began whose approval the district awaits, or zero.
+	// UnapprovedSince is the time of a break, such as a restore, that still awaits an administrator's approval. It is
+	// zero if there is none.
 	UnapprovedSince time.Time `json:"unapproved_since,omitzero"`
-	// Codes are all that a case number may begin with: the district's name, and each code that it has had.
+	// Codes lists the possible prefixes of the district's case numbers: its id, and every office code that it has had.
 	Codes []string `json:"codes"`
-	// Overseers is [Overseers] of the latest organisation.
+	// Overseers lists, by role, the units of other districts that audit or administer this district.
 	Overseers map[string][]string `json:"overseers,omitempty"`
-	// Bound are the districts whose units it binds as district:unit, sorted. They may include this one.
+	// Bound lists the districts whose units have been given a role here in the form "DISTRICT:UNIT", sorted. It may
+	// include this district.
 	Bound []string `json:"bound,omitempty"`
-	// Runs are the procedures that it has ever run, sorted by name.
+	// Runs lists every procedure that the district has ever run, sorted by name.
 	Runs []Run `json:"runs,omitempty"`
-	// Logins is nil if they are not known. The register has none; see [Metadata.SetLogins].
+	// Logins holds two-byte hashes of the officers' logins, or nil if they are unknown; see [Metadata.SetLogins].
 	Logins []byte `json:"logins,omitempty"`
 }
 
-// Run is a procedure in one district.
+// Run names a procedure that a district runs, or has run in the past.
 type Run struct {
 	Name string `json:"n"`
-	// Version is in force, or 0.
+	// Version is the version in force, or 0 if the district no longer runs the procedure.
 	Version int `json:"v,omitempty"`
 }
 
-// Metadata returns the metadata of the register, without logins.
+// Metadata returns a small summary of the district's configuration, for queries across all districts. The result's
+// Logins field is nil, because logins are stored outside the configuration log; see [Metadata.SetLogins].
 func (s *State) Metadata() *Metadata {
 	org := s.Timeline.Latest()
 	meta := &Metadata{
@@ -91,7 +104,7 @@ func (s *State) Metadata() *Metadata {
 	if meta.IsProvince {
 		meta.Standard = s.standardMark
 	}
-	if cal := s.LatestCalendar(); cal != nil { // an empty register has none
+	if cal := s.LatestCalendar(); cal != nil { // a district without records has no calendar
 		meta.DecidedUntil = decidedUntil(cal)
 	}
 
@@ -112,7 +125,9 @@ func (s *State) Metadata() *Metadata {
 	return meta
 }
 
-// decidedUntil returns [Metadata.DecidedUntil] for a calendar.
+// decidedUntil returns the time up to which a calendar's holidays are final. A year is provisional until its holidays
+// are officially decided, and the result is local midnight at the start of the first such year. If no year is
+// provisional, the result is the end of the calendar's last day.
 func decidedUntil(cal *calendar.Calendar) time.Time {
 	data := cal.Data()
 	firstUndecided := data.To + 1
@@ -122,13 +137,14 @@ func decidedUntil(cal *calendar.Calendar) time.Time {
 	return cal.Zone().At(firstUndecided, 0).UTC()
 }
 
-// codesAndProceduresSince returns [Metadata.Codes], and the sorted names of all the procedures that the district has
-// run. began is the instant of the first record.
+// codesAndProceduresSince returns every case number prefix that the district may have used, and the name of every
+// procedure that it has run. The prefixes are the district's id and its office codes. Both lists are sorted. The
+// argument must be the time of the first record in the configuration log.
 func (s *State) codesAndProceduresSince(began time.Time) (codes, procedures []string) {
 	codeSet := map[string]bool{s.District: true}
 	procedureSet := map[string]bool{}
 	for change := began; !change.IsZero(); {
-		after := change.Add(calendar.Tick) // a change is in force only after its own instant
+		after := change.Add(calendar.Tick) // a change takes effect just after its own timestamp
 		org := s.Timeline.At(after)
 		codeSet[cmp.Or(org.Code(), s.District)] = true
 		for _, name := range org.Procedures() {
@@ -139,7 +155,8 @@ func (s *State) codesAndProceduresSince(began time.Time) (codes, procedures []st
 	return slices.Sorted(maps.Keys(codeSet)), slices.Sorted(maps.Keys(procedureSet))
 }
 
-// Run returns a procedure in the district, or the zero Run if it has never had it.
+// Run returns the name and current version of a procedure in the district. It returns the zero Run if the district has
+// never run the procedure.
 func (m *Metadata) Run(procedure string) Run {
 	compareName := func(run Run, name string) int { return strings.Compare(run.Name, name) }
 	i, found := slices.BinarySearchFunc(m.Runs, procedure, compareName)
@@ -149,8 +166,8 @@ func (m *Metadata) Run(procedure string) Run {
 	return m.Runs[i]
 }
 
-// Overseers returns the units of other districts to which an organisation binds the roles of auditor and
-// administrator, by role, or nil.
+// Overseers returns the units of other districts that hold the auditor or administrator role in org, such as a
+// province's inspectorate. The result maps each role to units of the form "DISTRICT:UNIT". It is nil if there are none.
 func Overseers(org *organisation.View) (units map[string][]string) {
 	for _, role := range []string{organisation.Auditor, organisation.Administrator} {
 		for _, unit := range org.BoundUnits("", role) {
@@ -166,14 +183,15 @@ func Overseers(org *organisation.View) (units map[string][]string) {
 	return units
 }
 
-// boundDistricts returns the other districts whose units the facts bind to a role, sorted. Such a unit is written
-// "DISTRICT:UNIT".
+// boundDistricts returns the sorted ids of the districts that are named in a district's role bindings. A binding gives
+// a role to units, and names a unit of another district as "DISTRICT:UNIT". The facts are the items of the district's
+// configuration.
 func boundDistricts(facts []organisation.Fact) (districts []string) {
 	for _, fact := range facts {
 		if fact.Kind != organisation.BindingFact || !strings.Contains(fact.Body, ":") {
 			continue
 		}
-		units, _ := organisation.ParseBody[[]string](fact.Body) // the fold has read it
+		units, _ := organisation.ParseBody[[]string](fact.Body) // already validated when the record was applied
 		for _, unit := range units {
 			if district, _, isForeign := strings.Cut(unit, ":"); isForeign {
 				districts = append(districts, district)
@@ -185,8 +203,12 @@ func boundDistricts(facts []organisation.Fact) (districts []string) {
 	return slices.Compact(districts)
 }
 
-// SetLogins records the logins of the officers who serve in the district. It does nothing unless names are those to
-// which the register commits. It keeps two bytes of each login, which rule out nearly all districts and name nobody.
+// SetLogins fills in m.Logins, so that sign-in can find an officer's district without reading the staff of every
+// district. It stores a two-byte hash of each current officer's login, which rules out nearly all districts but
+// identifies nobody.
+//
+// Names and logins are stored outside the configuration log, so the caller supplies them, keyed by officer id.
+// SetLogins does nothing unless they match the hashes that the log has recorded.
 func (m *Metadata) SetLogins(s *State, names map[string]Name) {
 	hasCommitment := func(name Name, commitment string) bool { return name.Commitment() == commitment }
 	if !maps.EqualFunc(names, s.names, hasCommitment) {
@@ -200,10 +222,14 @@ func (m *Metadata) SetLogins(s *State, names map[string]Name) {
 	}
 }
 
-// MayHaveLogin reports whether somebody may serve in the district who has a login or, with isID, who has
-// that id and no login.
+// MayHaveLogin reports whether a current officer of the district may sign in with the given string. It lets sign-in
+// skip most districts without reading their staff. Officers without a login sign in with their id; set isID to look for
+// those officers instead.
+//
+// Like a Bloom filter, it can return false positives, so the caller must check the district's staff. It always returns
+// true if [Metadata.SetLogins] has not supplied the logins.
 func (m *Metadata) MayHaveLogin(login string, isID bool) bool {
-	if m.Logins == nil { // they are not known
+	if m.Logins == nil {
 		return true
 	}
 
@@ -216,8 +242,9 @@ func (m *Metadata) MayHaveLogin(login string, isID bool) bool {
 	return false
 }
 
-// loginMark returns the two bytes that stand for a login in [Metadata.Logins]: 15 bits of its checksum, and one bit
-// that is set if it is an officer's id.
+// loginMark returns the two-byte hash that stands for an officer's login in [Metadata.Logins]. An officer without a
+// login signs in with their id; in that case, pass the id and set isID. The upper 15 bits come from the string's
+// CRC-32, and the lowest bit is isID.
 func loginMark(login string, isID bool) [2]byte {
 	sum := uint16(crc32.ChecksumIEEE([]byte(login))) &^ 1
 	if isID {

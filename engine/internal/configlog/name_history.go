@@ -7,19 +7,20 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// naming is what one record says about the name of one officer.
+// naming records that an officer's name was set or erased at some time.
 type naming struct {
 	at         time.Time
-	commitment string // "" for an erasure
+	commitment string // the salted hash of the name, or "" if the name was erased
 }
 
-// NameHistory holds the stored names of one officer. Only the register says when each was in force.
+// NameHistory holds one officer's current and earlier names, indexed by their commitments (salted hashes). It has no
+// dates; pass it to [State.NameAt] to find the name that applied at a given time.
 type NameHistory struct {
-	names       map[string]string // by commitment
-	first, last string            // the commitments to the oldest and the newest
+	names       map[string]string // names by commitment
+	first, last string            // the commitments of the oldest and the newest name
 }
 
-// History returns the name together with the earlier ones.
+// History returns the officer's current and earlier names, indexed for [State.NameAt].
 func (n Name) History() NameHistory {
 	h := NameHistory{names: map[string]string{}}
 	for i, version := range n.versions() {
@@ -32,16 +33,20 @@ func (n Name) History() NameHistory {
 	return h
 }
 
-// versions returns the earlier names followed by this one.
+// versions returns all of the officer's names, oldest first: n.Earlier, followed by the current name.
 func (n Name) versions() []Name {
 	return append(slices.Clip(n.Earlier), Name{Person: n.Person, Salt: n.Salt})
 }
 
-// WasNamed reports whether the register has ever recorded a name for an officer.
+// WasNamed reports whether a name has ever been recorded for the officer id, even if it was later erased.
 func (s *State) WasNamed(officer string) bool { return len(s.namings[officer]) > 0 }
 
-// EarlierNames returns the [Name.Earlier] of a name that replaces the stored one. If the stored name is missing or
-// was altered, a blank name takes its place, so that the new name does not pass for the officer's first.
+// EarlierNames returns an officer's list of former names, for use as [Name.Earlier] when the officer is renamed. The
+// stored parameter is the name that is being replaced. The result is stored.Earlier followed by that name itself, or
+// nil if the officer currently has no name.
+//
+// If the stored name is missing or was tampered with, the result is one blank name. With an empty list, the new name
+// would count as the officer's first, and would be shown for their past actions.
 func (s *State) EarlierNames(officer string, stored Name) []Name {
 	switch {
 	case s.names[officer] == "":
@@ -52,7 +57,9 @@ func (s *State) EarlierNames(officer string, stored Name) []Name {
 	return []Name{{}}
 }
 
-// commitsTo reports whether a commitment is among the records since the last erasure.
+// commitsTo reports whether the configuration log has recorded a certain name for an officer. The log holds each name
+// only as a salted hash, called a commitment. The records are the officer's name changes, oldest first. If the
+// officer's name was ever erased, only the records after that count.
 func commitsTo(records []naming, commitment string) bool {
 	for _, r := range slices.Backward(records) {
 		switch r.commitment {
@@ -65,12 +72,12 @@ func commitsTo(records []naming, commitment string) bool {
 	return false
 }
 
-// NameAt returns the name that an officer had at an instant, which is the last one recorded strictly before it. If
-// stored was read before that name was given, the newest name in stored stands in, unless it was erased in between.
-// It returns "" if no stored name applies, as after an erasure.
+// NameAt returns the name that an officer had at the given time, which is the last name recorded strictly before that
+// time. The configuration log holds only hashes of names, so the caller supplies the officer's stored names. NameAt
+// returns "" if none of them applies, for example after an erasure.
 //
-// An officer may have acted before they were given a name. The oldest stored name therefore also applies to the time
-// before it, unless the id may have changed hands in between.
+// An officer may have acted before their name was recorded, so the oldest name also applies to earlier times. It does
+// not reach back past a departure or an erasure, because the id may then have belonged to somebody else.
 func (s *State) NameAt(officer string, stored NameHistory, at time.Time) string {
 	records := s.namings[officer]
 	split, _ := slices.BinarySearchFunc(records, at, func(r naming, at time.Time) int { return r.at.Compare(at) })
@@ -84,18 +91,19 @@ func (s *State) NameAt(officer string, stored NameHistory, at time.Time) string 
 			return name
 		}
 
-		// The record is an erasure, or its name is not stored. The officer may have left before the instant, as when a
-		// finding about their work arises later. So look for a departure from this record on, or else the name of the
-		// next person with their id would appear in that finding.
+		// The name in force was erased or is not stored. The loop below may use a later name instead, but only if the
+		// officer did not leave in between, because the id may have gone to somebody else. The officer may have left
+		// even before the given time, so look for a departure from this record on.
 		since = inForce.at
 	}
-	if commitsTo(earlier, stored.last) { // stored was read before the name in force was given
+	// The caller may have read the stored names just before a rename. Use the newest name that it has.
+	if commitsTo(earlier, stored.last) {
 		return stored.names[stored.last]
 	}
 
-	// No stored name was in force at that instant, but the oldest may apply in retrospect.
+	// No stored name was in force at the given time, but the oldest name may apply retrospectively.
 	for _, rec := range later {
-		if rec.commitment == "" { // an erasure: a name that was given after it must not be put to the acts before it
+		if rec.commitment == "" { // a name given after an erasure must not be shown for actions before the erasure
 			break
 		}
 		if rec.commitment == stored.first && !s.leftBetween(officer, since, rec.at) {
@@ -105,7 +113,8 @@ func (s *State) NameAt(officer string, stored NameHistory, at time.Time) string 
 	return ""
 }
 
-// leftBetween reports whether an officer lost their last post in [from, to).
+// leftBetween reports whether an officer stopped working in the district during the period [from, to), even if the
+// officer's id was used again later.
 func (s *State) leftBetween(officer string, from, to time.Time) bool {
 	for {
 		change := s.Timeline.NextChange(from)
@@ -113,7 +122,7 @@ func (s *State) leftBetween(officer string, from, to time.Time) bool {
 			return false
 		}
 
-		// A change is in force only after its own instant.
+		// A change takes effect just after its own timestamp.
 		after := change.Add(calendar.Tick)
 		if s.Timeline.At(change).IsServing(officer) && !s.Timeline.At(after).IsServing(officer) {
 			return true

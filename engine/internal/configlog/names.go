@@ -13,25 +13,27 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// NamesKind is the kind of a record that says who stands behind officers' ids. Its body is the
-// [Names] that change.
+// NamesKind is the kind of a record that sets or erases officers' names. Its body is a [Names] that holds only the
+// changes.
 const NamesKind = "names"
 
-// Names holds a commitment to the name and login of each officer, by id. In a change, "" erases a
-// name. The names themselves are stored outside the register, so that they can be erased.
+// Names maps officer ids to commitments (salted hashes) of their names and logins. The names themselves are stored
+// outside the configuration log, so that they can be erased. In a record of changes, "" means that the officer's name
+// was erased.
 type Names map[string]string
 
-// Name is an officer's name and login as they are stored. Once the salt is erased with them, their
-// commitment reveals nothing.
+// Name is an officer's personal data, such as their name and login, as stored outside the configuration log. The log
+// holds only a salted hash of it; see [Name.Commitment]. Once the Name is erased together with its Salt, that hash
+// reveals nothing.
 type Name struct {
 	organisation.Person
 	Salt []byte `json:"salt"`
-	// Earlier are the names that this one has replaced, oldest first. They have no Earlier of their own.
+	// Earlier lists the names that this one has replaced, oldest first. Their own Earlier fields are empty.
 	Earlier []Name `json:"earlier,omitempty"`
 }
 
-// Commitment returns the commitment to the name, in hex. It covers the earlier names, so that none of them can be
-// changed or removed unnoticed.
+// Commitment returns the salted hash, in hex, that the configuration log stores instead of the officer's name. The hash
+// also covers the officer's earlier names, so that changing or removing one of them can be detected.
 func (n Name) Commitment() string {
 	previous := ""
 	for _, earlier := range n.Earlier {
@@ -40,9 +42,10 @@ func (n Name) Commitment() string {
 	return n.commitmentAfter(previous)
 }
 
-// commitmentAfter returns the commitment to one name. previous is the commitment to the name before it, or "".
+// commitmentAfter returns the salted hash (commitment) of one name in an officer's history of names, in hex. The hashes
+// form a chain: the argument is the hash of the preceding name, or "" for the first name.
 func (n Name) commitmentAfter(previous string) string {
-	// Each optional part has its own number of separators, so that none can pass for another.
+	// Put a different number of separators before each optional part, so that one part cannot be mistaken for another.
 	value := withoutSeparator(n.Name)
 	if n.Email != "" {
 		value += "\x00" + withoutSeparator(n.Email)
@@ -60,15 +63,18 @@ func (n Name) commitmentAfter(previous string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// withoutSeparator replaces the character that separates the parts of a commitment. No genuine field has it. A forged
-// field could otherwise stand in for the parts after it, and so hide that the earlier names were removed.
+// withoutSeparator replaces the NUL characters in one field of an officer's name before the field is hashed. NUL
+// separates the fields in the hashed text, and never occurs in genuine data. A forged field with NULs could otherwise
+// imitate the following fields, and hide that earlier names were removed.
 func withoutSeparator(field string) string { return strings.ReplaceAll(field, "\x00", "\uFFFD") }
 
-// Names returns the commitments in force. The caller must not modify them.
+// Names returns the commitments (salted hashes) of the officers' current names, by officer id. The caller must not
+// modify the result.
 func (s *State) Names() Names { return s.names }
 
-// WithNames returns records, which must be the next ones of the register, followed by one that
-// changes names. It adds none if there is no change.
+// WithNames adds a record that changes officers' names to a list of records that have not been written yet. The list
+// must continue the configuration log of s, as the result of [State.RecordsForFile] does. WithNames recomputes the
+// positions and hashes of the whole list. If there are no changes, it returns the list unchanged.
 func (s *State) WithNames(records []Record, changes Names, by string, at time.Time) ([]Record, error) {
 	if len(changes) == 0 {
 		return records, nil
@@ -81,20 +87,21 @@ func (s *State) WithNames(records []Record, changes Names, by string, at time.Ti
 	return s.chain(append(slices.Clip(records), Record{Kind: NamesKind, Body: string(body)}), by, at)
 }
 
-// addNames puts recorded commitments in force, or returns why they are invalid.
+// addNames applies a record that sets or erases officers' names, which the log holds only as commitments (salted
+// hashes). It returns why the record is invalid, or the zero Text.
 func (s *State) addNames(r *Record) (reason i18n.Text) {
 	var changes Names
 	if reason := r.readBody(&changes); !reason.IsZero() {
 		return reason
 	}
 
-	// Earlier states share the old maps.
+	// Copy the maps, because earlier states share them.
 	names := Names{}
 	maps.Copy(names, s.names)
 	namings := map[string][]naming{}
 	maps.Copy(namings, s.namings)
 
-	// The keys are sorted only because a pure package may not walk a map in its random order.
+	// The order does not matter here, but deterministic packages are not allowed to range over a map.
 	for _, id := range slices.Sorted(maps.Keys(changes)) {
 		commitment := changes[id]
 		namings[id] = append(slices.Clip(namings[id]), naming{at: r.At, commitment: commitment})
@@ -110,10 +117,11 @@ func (s *State) addNames(r *Record) (reason i18n.Text) {
 	return i18n.Text{}
 }
 
-// NameChange is what one record did to officers' names. Each list has ids, sorted.
+// NameChange lists the officers whose names one record added, replaced or erased. Each list holds sorted officer ids.
 type NameChange struct{ Added, Replaced, Erased []string }
 
-// Text describes the change. It names officers by their ids, because their names are in question.
+// Text describes the change for a reader of the configuration log, as in "name recorded for lan; name erased for minh".
+// It refers to officers by id, because their names are what changed.
 func (ch NameChange) Text() i18n.Text {
 	var parts []i18n.Text
 	add := func(ids []string, msg i18n.Msg) {
@@ -127,8 +135,8 @@ func (ch NameChange) Text() i18n.Text {
 	return i18n.Join(parts, "; ")
 }
 
-// NameChanges returns what each record of NamesKind did, by its position. records must be a whole
-// register that [Fold] accepts.
+// NameChanges works out which officers' names were added, replaced or erased by each record of NamesKind. The result is
+// keyed by the record's position. The records must be a complete configuration log that [Fold] accepts.
 func NameChanges(records []Record) map[int64]NameChange {
 	byPosition := map[int64]NameChange{}
 	known := Names{}
@@ -138,7 +146,7 @@ func NameChanges(records []Record) map[int64]NameChange {
 		}
 		var changes Names
 		if err := json.Unmarshal([]byte(rec.Body), &changes); err != nil {
-			continue // Fold accepts no such record
+			continue // unreachable: Fold rejects such a record
 		}
 
 		var change NameChange
@@ -155,7 +163,7 @@ func NameChanges(records []Record) map[int64]NameChange {
 		}
 
 		byPosition[rec.Position] = change
-		maps.Copy(known, changes) // the id of an erased name stays known, so that a later name counts as Replaced
+		maps.Copy(known, changes) // keep erased ids too, so that a later name counts as Replaced
 	}
 	return byPosition
 }

@@ -12,41 +12,50 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Schedule holds the commitments to changes that are scheduled for a date, by [PlanKey]. In the body of a record of
-// [ScheduleKind], it has only those that the record adds, replaces or ends.
+// Schedule lists the configuration changes that are scheduled for a date (plans), keyed by [PlanKey]. In the body of a
+// record of [ScheduleKind], it holds only the plans that the record adds, replaces or removes.
 type Schedule map[string]Plan
 
-// Plan commits to an item of the table kv.Plan. The zero value says that the change is no longer scheduled.
+// Plan is the configuration log's reference to a configuration change that is scheduled for a later date. The change
+// itself is stored outside the log, and Digest makes tampering with it detectable. The zero Plan means that the change
+// is no longer scheduled.
 type Plan struct {
 	Digest string `json:"digest,omitempty"` // see [PlanDigest]
 	By     string `json:"by,omitempty"`     // the author under whose name the change will be recorded
 }
 
-// PlanKey returns "DISTRICT/ID". It includes the district, because a register also commits to the plan that will
-// create its successor.
+// PlanKey returns the key of a scheduled change (plan) in a [Schedule], in the form "DISTRICT/ID". The key includes the
+// district, because a district's log can also record the plan that will create its successor in a merger.
 func PlanKey(district, id string) string { return district + "/" + id }
 
-// PlanDate returns the date with which the id of a plan begins.
+// PlanDate returns the date for which a configuration change is scheduled. It parses the start of the change's id,
+// which has the form YYYY-MM-DD.
 func PlanDate(id string) calendar.Date {
 	on, _ := calendar.ParseDate(id[:min(len(id), len(time.DateOnly))])
 	return on
 }
 
-// PlanDigest returns the SHA-256 of the value of a plan's item, in hex.
+// PlanDigest returns the SHA-256, in hex, of the stored bytes of a plan (a configuration change that is scheduled for a
+// later date). Plans are stored outside the configuration log, so the log records this digest to detect tampering.
 func PlanDigest(value []byte) string {
 	sum := sha256.Sum256(value)
 	return hex.EncodeToString(sum[:])
 }
 
-// Schedule returns the latest commitment to each plan that the register has mentioned. It must not be changed.
+// Schedule returns every scheduled configuration change that the log has mentioned. A change that is no longer
+// scheduled has the zero [Plan]. The caller must not modify the result.
 func (s *State) Schedule() Schedule { return s.schedule }
 
-// DamagedPlans returns the sorted ids of the district's plans that are missing, were altered, or were never recorded.
-// stored has the values of the items, by id. An item whose plan is no longer scheduled does not count, because it is
-// never used, and an interruption can leave it behind.
+// DamagedPlans detects tampering with plans, which are configuration changes that are scheduled for a later date. Plans
+// are stored outside the configuration log, and the log records their digests. The argument holds the stored content of
+// each plan, by id. The result has the sorted ids of the plans that are missing, were altered, or were never recorded.
+//
+// A stored plan that is no longer scheduled is not reported. An interrupted operation can leave such a plan behind, and
+// it is never used.
 func (s *State) DamagedPlans(stored map[string][]byte) (ids []string) {
-	// The plans that are missing or were altered. Both loops sort their keys only because a pure package may not walk a
-	// map in its random order.
+	// Find the plans that are missing or were altered. Skip plans of other districts, such as the plan that creates
+	// this district's successor in a merger. Both loops sort their keys only because deterministic packages are not
+	// allowed to range over a map.
 	for _, key := range slices.Sorted(maps.Keys(s.schedule)) {
 		plan := s.schedule[key]
 		id, isOwn := strings.CutPrefix(key, PlanKey(s.District, ""))
@@ -56,8 +65,8 @@ func (s *State) DamagedPlans(stored map[string][]byte) (ids []string) {
 		}
 	}
 
-	// The plans that were never recorded. A district without records does not exist yet, so its own register cannot
-	// have recorded the plan that will create it.
+	// Find the plans that were never recorded. Skip a district that has no records: it does not exist yet, so its own
+	// log cannot have recorded the plan that will create it.
 	for _, id := range slices.Sorted(maps.Keys(stored)) {
 		_, isRecorded := s.schedule[PlanKey(s.District, id)]
 		if !isRecorded && s.Position > 0 {
@@ -69,14 +78,15 @@ func (s *State) DamagedPlans(stored map[string][]byte) (ids []string) {
 	return ids
 }
 
-// addSchedule applies a record of ScheduleKind, or returns why it is invalid.
+// addSchedule applies a record that adds, replaces or removes scheduled configuration changes. It returns why the
+// record is invalid, or the zero Text.
 func (s *State) addSchedule(r *Record) (reason i18n.Text) {
 	var changes Schedule
 	if reason := r.readBody(&changes); !reason.IsZero() {
 		return reason
 	}
 
-	next := Schedule{} // earlier states share the old map
+	next := Schedule{} // copy the map, because earlier states share it
 	maps.Copy(next, s.schedule)
 	maps.Copy(next, changes)
 	s.schedule = next

@@ -10,51 +10,55 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// The kinds of records that put a calendar or an indicator framework in force. Every
-// other kind but RevisionKind, GapKind, EpochKind, NamesKind and those of [Evidence] is an organisation.Kind.
+// Kinds of records that replace the district's calendar or its indicator set (the rules for detecting problems in
+// cases).
 const (
-	CalendarKind     = "calendar"   // the calendar in force
-	IndicatorSetKind = "indicators" // the set of indicators in force
+	CalendarKind     = "calendar"   // the body is the new calendar
+	IndicatorSetKind = "indicators" // the body is the new indicator set
 )
 
-// RevisionKind is the kind of a record whose body is the revision of the district's file, which only rises.
+// RevisionKind is the kind of a record whose body is the revision number of the district's file. The number only
+// increases.
 const RevisionKind = "revision"
 
-// GapKind is the kind of a record that somebody confirmed a [Gap]. It puts nothing in force.
+// GapKind is the kind of a record in which somebody confirms a jump of the system clock; see [Gap]. It does not change
+// the configuration.
 const GapKind = "clock"
 
-// Gap is a time for which no machine can vouch: from the last trusted instant to the reading of the
-// clock that was confirmed.
+// Gap is a suspicious jump of the system clock that a person has confirmed as correct. From is the last time that the
+// engine trusted, and To is the clock reading that was confirmed.
 type Gap struct {
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"`
 }
 
-// CommandLine is the Record.By of a file that was loaded without naming an officer.
+// CommandLine is the value of Record.By for a change that no officer made, such as a file that the operator loaded.
 const CommandLine = "command line"
 
-// Record is one change of the register. Bytes encodes all fields above it, and Hash is
-// the hash of Bytes.
+// Record is one change in a district's configuration log. Records form a hash chain: Bytes is the canonical encoding of
+// the fields from District to Prev, and Hash is the hash of Bytes.
 type Record struct {
 	District string
-	Position int64 // from 1, without a gap
+	Position int64 // starts at 1, and has no gaps
 	At       time.Time
 	// By is the officer who made the change, or CommandLine.
 	By string
-	// Kind is CalendarKind, IndicatorSetKind, RevisionKind, GapKind, EpochKind, NamesKind or an organisation.Kind.
+	// Kind says what changed. It is one of this package's Kind constants, such as CalendarKind, or an
+	// organisation.Kind.
 	Kind string
-	// Key is the fact's key, the version of a calendar or framework, the end of a gap, or an epoch's id.
+	// Key identifies the changed item within its kind, such as a unit's id or a calendar's version.
 	Key string
-	// Body is the JSON of the fact, calendar, framework, gap, epoch or names. It is empty to remove a fact.
+	// Body is the item's new value in JSON. For an organisation.Kind, an empty Body removes the item.
 	Body string
-	// Virtual is set in the first record of a district whose database has a virtual clock.
+	// Virtual is set in a district's first record if its database has a virtual (simulated) clock.
 	Virtual bool
-	// Overrides is set in a calendar record. It says in JSON which part of the calendar is the district's own, so that
-	// the district's file can be rebuilt.
+	// Overrides is set only in a calendar record. It describes in JSON which parts of the calendar are the district's
+	// own, so that the district's file can be reconstructed.
 	Overrides string
-	// Title is set in the first record, to the district's first title in JSON. Later titles have records of TitleKind.
+	// Title is the district's initial title in JSON. It is set only in the first record; later titles have records of
+	// TitleKind.
 	Title string
-	// Origins is set only in some bindings that 0.4.0 recorded. It is kept because their hashes cover it.
+	// Origins is obsolete. Release 0.4.0 set it in some records, and it is kept because their hashes cover it.
 	Origins string
 	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte
@@ -62,10 +66,10 @@ type Record struct {
 	Bytes []byte
 	Hash  [32]byte
 
-	calendar *calendar.Calendar // the calendar that Body was written from, to save parsing it again
+	calendar *calendar.Calendar // the parsed form of a calendar's Body, if known, to avoid parsing it again
 }
 
-// Tags of a record's canonical bytes (see package journal).
+// Field tags in the encoding of a Record; see package canonical. They are hashed, so they must never change.
 const (
 	tagPrev = iota + 1
 	tagDistrict
@@ -81,13 +85,13 @@ const (
 	tagOrigins
 )
 
-// checkpoint sets Bytes and Hash from the other fields.
+// checkpoint computes r.Bytes and r.Hash from the other fields.
 func (r *Record) checkpoint() {
 	r.Bytes = r.encode(make([]byte, 0, len(r.Body)+128))
 	r.Hash = canonical.Hash(r.Bytes)
 }
 
-// encode appends the record's canonical bytes to dst.
+// encode appends the record's canonical encoding, which is the input to its hash, to dst and returns the result.
 func (r *Record) encode(dst []byte) []byte {
 	w := canonical.NewWriter(dst)
 	w.Hash(tagPrev, r.Prev)
@@ -107,8 +111,8 @@ func (r *Record) encode(dst []byte) []byte {
 	return w.Bytes()
 }
 
-// Decode reads a record from its canonical bytes and keeps b as Record.Bytes. The error
-// wraps journal.ErrNotCanonical.
+// Decode parses a record from its canonical encoding, and computes its Hash. The result's Bytes field is b itself, not
+// a copy. Any error wraps canonical.ErrNotCanonical.
 func Decode(b []byte) (Record, error) {
 	r := canonical.NewReader(b)
 	rec := Record{
@@ -134,7 +138,8 @@ func (r *Record) fact() organisation.Fact {
 	return organisation.Fact{Kind: organisation.Kind(r.Kind), Key: r.Key, Body: r.Body}
 }
 
-// readBody decodes the record's JSON body into the value that into points to, or returns why it cannot.
+// readBody unmarshals the record's JSON body into the given pointer. It returns why the body cannot be decoded, or the
+// zero Text on success.
 func (r *Record) readBody(into any) (reason i18n.Text) {
 	if err := json.Unmarshal([]byte(r.Body), into); err != nil {
 		return canonical.Unreadable(err)
@@ -142,16 +147,16 @@ func (r *Record) readBody(into any) (reason i18n.Text) {
 	return i18n.Text{}
 }
 
-// Change is a record together with the body it replaced.
+// Change is a configuration record together with the value that it replaced, for showing what changed.
 type Change struct {
 	Record
-	// Before is the previous body under the same kind and key, or "". For a calendar or
-	// framework it is the body of the one in force until then.
+	// Before is the body of the previous record with the same kind and key, or "" if there is none. The key is ignored
+	// for calendars and indicator sets (detection rules), because each new version replaces the last.
 	Before string
 }
 
-// Changes pairs each record with the body it replaced. records must be the whole
-// register, in order.
+// Changes pairs each record with the value that it replaced. The records must be a district's complete configuration
+// log, in order.
 func Changes(records []Record) []Change {
 	type subject struct{ kind, key string }
 	bodies := map[subject]string{}
@@ -160,11 +165,11 @@ func Changes(records []Record) []Change {
 	for i, rec := range records {
 		about := subject{kind: rec.Kind, key: rec.Key}
 		if rec.Kind == CalendarKind || rec.Kind == IndicatorSetKind {
-			about.key = "" // only one is in force at a time
+			about.key = "" // ignore the version, because only one is in force at a time
 		}
 		changes[i] = Change{Record: rec, Before: bodies[about]}
 		bodies[about] = rec.Body
-		if rec.Title != "" { // the first title has no record of its own
+		if rec.Title != "" { // the initial title has no record of TitleKind
 			bodies[subject{kind: TitleKind}] = rec.Title
 		}
 	}

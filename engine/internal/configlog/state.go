@@ -19,51 +19,52 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// State is a district as its register describes it. It is immutable and safe for
-// concurrent use. A State with only District set is that of an empty register.
+// State is a district's current and past configuration, built by applying the records of its configuration log in
+// order. It is immutable and safe for concurrent use. A State with only District set represents an empty log.
 type State struct {
 	District string
-	// Position, At and Head are the last record's position, instant and hash. They are zero
-	// before the first.
+	// Position, At and Head are the position, time and hash of the last record. They are zero if the log is empty.
 	Position int64
 	At       time.Time
 	Head     [32]byte
-	// Changed and ChangedAt are the position and instant of the last record that is more than evidence.
-	// No later one concerns a case.
+	// Changed and ChangedAt are the position and time of the last record that may affect existing cases. Any later
+	// records only document administrative acts, such as the issue of a token.
 	Changed   int64
 	ChangedAt time.Time
-	// Revision is the highest that a file of the district has had, or 0.
+	// Revision is the highest revision number that any of the district's configuration files has declared so far, or 0.
 	Revision int
 	// Title is the district's latest title, or its id if its file gives none.
 	Title i18n.Text
-	// Timeline is the organisation through time.
+	// Timeline gives the district's units, officers and procedure versions at any time.
 	Timeline *organisation.Timeline
-	// Virtual reports that the district was created on a virtual clock. Set it on the empty state,
-	// and the first record will say so.
+	// Virtual means that the district was created on a virtual (simulated) clock. Set it on an empty State to have it
+	// stored in the first record.
 	Virtual bool
-	// Parser, if set, reads the calendars and frameworks of this state and of those that follow it.
+	// Parser, if not nil, parses the calendars and indicator sets of new records. States derived from this one inherit
+	// it.
 	Parser Parser
 
-	calendars     []calendarRecord     // in the order of their records
-	indicatorSets []indicatorSetRecord // likewise
-	epochs        []Epoch              // likewise
-	approval      int64                // the position of the latest approval, or 0
-	webhooks      []Record             // likewise; only their Key, By and At
+	calendars     []calendarRecord     // oldest first
+	indicatorSets []indicatorSetRecord // oldest first
+	epochs        []Epoch              // oldest first
+	approval      int64                // the position of the latest record of ApprovalKind, or 0
+	webhooks      []Record             // oldest first; only Key, By and At are set
 	hasLists      bool
-	names         Names               // in force
-	namings       map[string][]naming // by officer, in the order of their records
+	names         Names               // the commitments of the current names
+	namings       map[string][]naming // each officer's name changes, oldest first
 
 	withdrawals      []Withdrawal
 	schedule         Schedule
-	overrides        string // of the latest calendar
+	overrides        string // Record.Overrides of the latest calendar
 	headBeforeEpochs [32]byte
 
-	// The standard that the register keeps, and its copies of the one that it follows.
-	adoptions                 map[string][]Adoption // by procedure
+	// A province shares one configuration, its "standard", with its member districts. These fields track the standard
+	// that this district defines, and what it has copied from the standard that it follows.
+	adoptions                 map[string][]Adoption // by procedure name, or BaseCalendar
 	standardMark, adoptedMark Mark
 	standardBy, wardsBy       string
 	lastCopy                  Copy
-	datedCopies               []Copy // those with an Effective, in the order of their records
+	datedCopies               []Copy // the copies whose Effective is set, oldest first
 }
 
 type calendarRecord struct {
@@ -78,21 +79,24 @@ type indicatorSetRecord struct {
 	indicatorSet *finding.IndicatorSet
 }
 
-// Fold reads and verifies a whole register. Every record must be at its position, match
-// its bytes and its hash, contain the previous record's hash, and be applicable. The
-// error is a *journal.ChainError that names the first record to fail.
+// Fold verifies a district's complete configuration log, and returns the resulting state. The records must have
+// consecutive positions, match their stored bytes and hashes, form a hash chain, and have valid content. Otherwise Fold
+// returns a *canonical.ChainError that identifies the first bad record.
 func Fold(district string, records []Record) (*State, error) {
 	return (&State{District: district}).With(records)
 }
 
-// Excerpt returns the state that some records of a register give without the others. Its positions and hashes mean
-// nothing. It sorts the records.
+// Excerpt builds a State from only some of a district's configuration records. It is used to verify a case's proof, an
+// export that quotes only a few records, such as the calendars that the case used. The positions and hashes in the
+// result are meaningless.
+//
+// Excerpt sorts the records by position, in place.
 func Excerpt(district string, records []Record) (*State, error) {
 	slices.SortFunc(records, func(a, b Record) int { return cmp.Compare(a.Position, b.Position) })
 
 	state := &State{District: district}
 	for _, rec := range records {
-		// With accepts only an unbroken chain, so each record is numbered and hashed again.
+		// State.With accepts only an unbroken hash chain, so renumber and rehash each record.
 		relinked, err := state.chain([]Record{{Kind: rec.Kind, Key: rec.Key, Body: rec.Body}}, rec.By, rec.At)
 		if err != nil {
 			return nil, err
@@ -105,18 +109,19 @@ func Excerpt(district string, records []Record) (*State, error) {
 	return state, nil
 }
 
-// With returns the state after more records, which it verifies like Fold. Their instants
-// may differ but must not decrease.
+// With returns a new State that results from appending records to the configuration log. It does not modify s. It
+// verifies the records as [Fold] does. The times of the records must not decrease.
 func (s *State) With(records []Record) (*State, error) {
-	// The copy shares its slices and maps with s, so whatever changes one must clip or clone it first.
+	// The copy shares its slices and maps with s, so they must be clipped or cloned before any change.
 	next := *s
-	if slices.ContainsFunc(records, setsAdoptions) { // once, because a catalogue comes as thousands of records
+	// Clone the map once here, and not for each record, because adopting a catalogue takes thousands of records.
+	if slices.ContainsFunc(records, setsAdoptions) {
 		next.adoptions = map[string][]Adoption{}
 		maps.Copy(next.adoptions, s.adoptions)
 	}
 
 	for len(records) > 0 {
-		n := 1 // records of one instant change the organisation together
+		n := 1 // records with the same time must be applied together
 		for n < len(records) && records[n].At.Equal(records[0].At) {
 			n++
 		}
@@ -129,8 +134,8 @@ func (s *State) With(records []Record) (*State, error) {
 	return &next, nil
 }
 
-// fold verifies and applies the records of one instant. The error is a *journal.ChainError, and may leave s half
-// changed.
+// fold verifies configuration records that all have the same time, and applies them to s in place. On failure it
+// returns a *canonical.ChainError, and s may be partly modified.
 func (s *State) fold(records []Record) error {
 	var facts []organisation.Fact
 	var factPositions []int64
@@ -154,7 +159,8 @@ func (s *State) fold(records []Record) error {
 		s.advanceTo(rec)
 	}
 
-	// Evidence concerns no case, so it must not look like a change of the organisation.
+	// Some records, such as the issue of a token, are mere evidence and affect no case. If there are no others, the
+	// timeline needs no new change.
 	firstPosition := records[0].Position
 	if onlyEvidence := s.Changed < firstPosition; onlyEvidence {
 		s.Timeline = s.Timeline.WithPosition(s.Position, s.At)
@@ -163,7 +169,7 @@ func (s *State) fold(records []Record) error {
 
 	timeline, err := s.Timeline.With(s.Position, s.At, s.Zone(), facts)
 	if err != nil {
-		// Blame the fact that the error names. An error that names none goes to the first record of the instant.
+		// Report the record of the fact that the error identifies. If it identifies none, report the first record.
 		faulty := firstPosition
 		if changeErr, ok := errors.AsType[*organisation.ChangeError](err); ok {
 			faulty = factPositions[changeErr.Index]
@@ -174,10 +180,13 @@ func (s *State) fold(records []Record) error {
 	return nil
 }
 
-// apply puts the content of a record in force, or returns why it is invalid. It does not apply a fact of the
-// organisation but reports it, because the facts of one instant must be applied together.
+// apply updates s with the content of one record. The reason result says why the record is invalid, or is the zero
+// Text.
+//
+// If the record changes the organisation (units, officers, roles and so on), apply leaves s.Timeline alone and returns
+// isFact true. The caller must apply all such records with the same time to the timeline together.
 func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
-	// The district's first title is a part of its first record, of whatever kind. Later ones have records of TitleKind.
+	// The district's initial title is carried by its first record, whatever that record's kind.
 	if rec.Title != "" {
 		if reason := s.setTitle(rec.Title); !reason.IsZero() {
 			return false, reason
@@ -208,14 +217,15 @@ func (s *State) apply(rec *Record) (isFact bool, reason i18n.Text) {
 		return false, s.addEvidence(rec)
 	case RevisionKind:
 		return false, rec.readBody(&s.Revision)
-	case GapKind: // it puts nothing in force, but must be well formed
+	case GapKind: // changes nothing, but the body must be valid
 		return false, rec.readBody(new(Gap))
-	default: // an unknown kind is taken for a fact too, and the timeline then refuses it
+	default: // includes unknown kinds, which the timeline will reject
 		return true, i18n.Text{}
 	}
 }
 
-// advanceTo makes rec the last record of the state.
+// advanceTo updates the state's position, time and hashes to make rec the last record of the log. It does not apply the
+// record's content.
 func (s *State) advanceTo(rec *Record) {
 	if rec.Position == 1 {
 		s.Virtual = rec.Virtual
@@ -233,8 +243,8 @@ func (s *State) advanceTo(rec *Record) {
 	}
 }
 
-// checkRecord returns why r is not the intact next record, or the zero Text. encoded is
-// what r.Bytes should be.
+// checkRecord verifies that r is intact and is the next record in the district's hash chain. The encoded parameter is a
+// fresh encoding of r's fields, which must equal r.Bytes. It returns what is wrong, or the zero Text.
 func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
 	hash := canonical.Hash(encoded)
 	switch {
@@ -254,9 +264,10 @@ func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
 	return i18n.Text{}
 }
 
-// addCalendar puts a recorded calendar in force, or returns why it is invalid.
+// addCalendar applies a record that gives the district a new calendar. It returns why the record is invalid, or the
+// zero Text.
 func (s *State) addCalendar(r *Record) (reason i18n.Text) {
-	// A record that this process has made still has its calendar, which saves parsing the body.
+	// A record that this process created still has its parsed calendar, so the body need not be parsed.
 	cal := r.calendar
 	if cal == nil || cal.JSON() != r.Body {
 		cal, reason = s.parser().Calendar(r.Body)
@@ -274,8 +285,8 @@ func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 	return i18n.Text{}
 }
 
-// addIndicatorSet puts a recorded indicator framework in force, or returns why it is
-// invalid.
+// addIndicatorSet applies a record that gives the district a new indicator set (rules for detecting problems in cases).
+// It returns why the record is invalid, or the zero Text.
 func (s *State) addIndicatorSet(r *Record) (reason i18n.Text) {
 	indicatorSet, reason := s.parser().IndicatorSet(r.Body)
 	if !reason.IsZero() {
@@ -296,7 +307,7 @@ func (s *State) parser() Parser {
 	return s.Parser
 }
 
-// Zone returns the local time of the latest calendar, or UTC without one. s may be nil.
+// Zone returns the time zone of the district's latest calendar. It returns UTC if s is nil or has no calendar.
 func (s *State) Zone() calendar.Zone {
 	if s == nil || len(s.calendars) == 0 {
 		return calendar.Zone{}
@@ -304,7 +315,7 @@ func (s *State) Zone() calendar.Zone {
 	return s.calendars[len(s.calendars)-1].calendar.Zone()
 }
 
-// CalendarPosition returns the position of the latest calendar's record, or 0.
+// CalendarPosition returns the position in the configuration log of the latest calendar record, or 0 if there is none.
 func (s *State) CalendarPosition() int64 {
 	if len(s.calendars) == 0 {
 		return 0
@@ -312,7 +323,7 @@ func (s *State) CalendarPosition() int64 {
 	return s.calendars[len(s.calendars)-1].position
 }
 
-// Calendar returns the recorded calendar with the given version, or nil.
+// Calendar returns the district's current or earlier calendar with the given version, or nil if there is none.
 func (s *State) Calendar(version string) *calendar.Calendar {
 	for i := range s.calendars {
 		if s.calendars[i].calendar.Version() == version {
@@ -322,8 +333,8 @@ func (s *State) Calendar(version string) *calendar.Calendar {
 	return nil
 }
 
-// CalendarAt returns the calendar in force at an instant, which is the last one recorded
-// strictly before it, or nil.
+// CalendarAt returns the calendar in force at the given time, which is the last calendar recorded strictly before that
+// time. It returns nil if there is none.
 func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {
 	for i := len(s.calendars) - 1; i >= 0; i-- {
 		if s.calendars[i].at.Before(instant) {
@@ -333,8 +344,11 @@ func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {
 	return nil
 }
 
-// FirstCorrectedDay returns the start of the earliest day that the calendar records after a position changed in
-// retrospect, or the zero time if there is none. Those records concern no work that was finished before then.
+// FirstCorrectedDay returns the start of the earliest day that a calendar change has altered retrospectively, for
+// example by declaring a past day a holiday. Cases that ended before that day need no recalculation. It returns the
+// zero time if no such day was altered.
+//
+// It considers only the calendars that were recorded after the given position in the configuration log.
 func (s *State) FirstCorrectedDay(after int64) (first time.Time) {
 	for i := 1; i < len(s.calendars); i++ {
 		rec := &s.calendars[i]
@@ -354,12 +368,14 @@ func (s *State) FirstCorrectedDay(after int64) (first time.Time) {
 	return first
 }
 
-// Series returns the prefix of the number of a case opened at an instant: the office's
-// code, or else the district's name, and the local date, as in "H29.12-261201-". For the
-// rest of the day on which an epoch begins, its mark follows: "H29.12-261201-R482913-".
+// Series returns the prefix for the number of a case that is opened at the given time, such as "H29.12-261201-". The
+// prefix consists of the office's code (or the district's id if it has no code) and the local date as YYMMDD.
 //
-// Confidential cases have a series of their own, so that they leave no gap in the other. It ends
-// in M, for "mật" (secret): "H29.12-261201M-".
+// After a break such as a database restore, a tag is added for the rest of that day, so that lost numbers are not
+// reused: "H29.12-261201-R482913-".
+//
+// Confidential cases are numbered separately, so that they leave no visible gaps in the ordinary numbers. Their prefix
+// ends in M, for "mật" (secret): "H29.12-261201M-".
 func (s *State) Series(opened time.Time, isConfidential bool) string {
 	toLocal := time.Time.UTC
 	if cal := s.CalendarAt(opened); cal != nil {
@@ -374,7 +390,7 @@ func (s *State) Series(opened time.Time, isConfidential bool) string {
 	return series
 }
 
-// LatestCalendar returns the calendar recorded last, or nil.
+// LatestCalendar returns the most recently recorded calendar, or nil if there is none.
 func (s *State) LatestCalendar() *calendar.Calendar {
 	if len(s.calendars) == 0 {
 		return nil
@@ -382,17 +398,18 @@ func (s *State) LatestCalendar() *calendar.Calendar {
 	return s.calendars[len(s.calendars)-1].calendar
 }
 
-// LatestOverrides returns the description of the calendar recorded last, as in [Record.Overrides], or "".
+// LatestOverrides returns JSON that describes which parts of the latest calendar are the district's own, as in
+// [Record.Overrides]. It returns "" if there is no such description.
 func (s *State) LatestOverrides() string { return s.overrides }
 
-// Organisation returns the Timeline.
+// Organisation returns s.Timeline, for callers that use the state through an interface.
 func (s *State) Organisation() *organisation.Timeline { return s.Timeline }
 
-// DistrictTitle returns Title, for callers that know the state only as an interface.
+// DistrictTitle returns s.Title, for callers that use the state through an interface.
 func (s *State) DistrictTitle() i18n.Text { return s.Title }
 
-// IndicatorSet returns the indicator framework in force at a position, which is the last
-// one recorded at or before it, or nil.
+// IndicatorSet returns the indicator set (rules for detecting problems in cases) that was in force at a position of the
+// configuration log. That is the last set recorded at or before the position. It returns nil if there is none.
 func (s *State) IndicatorSet(position int64) *finding.IndicatorSet {
 	for i := len(s.indicatorSets) - 1; i >= 0; i-- {
 		if s.indicatorSets[i].position <= position {
@@ -402,10 +419,11 @@ func (s *State) IndicatorSet(position int64) *finding.IndicatorSet {
 	return nil
 }
 
-// LatestIndicatorSet returns the framework recorded last, or nil.
+// LatestIndicatorSet returns the most recently recorded indicator set, or nil if there is none.
 func (s *State) LatestIndicatorSet() *finding.IndicatorSet { return s.IndicatorSet(s.Position) }
 
-// IndicatorSetVersion returns the recorded framework with the given version, or nil.
+// IndicatorSetVersion returns the given version of the district's indicator set (its rules for detecting problems in
+// cases). It also finds versions that have been replaced. It returns nil if the district never had that version.
 func (s *State) IndicatorSetVersion(version string) *finding.IndicatorSet {
 	for i := range s.indicatorSets {
 		if s.indicatorSets[i].indicatorSet.Version() == version {
@@ -415,19 +433,22 @@ func (s *State) IndicatorSetVersion(version string) *finding.IndicatorSet {
 	return nil
 }
 
-// ErrBackdated means that a change was dated before the last record. A change takes
-// effect no earlier than it is recorded.
+// ErrBackdated is returned for a change that is dated before the last record of the configuration log. Changes cannot
+// take effect retrospectively.
 var ErrBackdated = errors.New("dated before the last record of the configuration log")
 
-// ErrInvalidFile means that a file belongs to another district or fails
+// ErrInvalidFile is returned for a district file that belongs to another district, or that fails
 // organisation.File.Check.
 var ErrInvalidFile = errors.New("not a valid file for this district")
 
-// RecordsForFile returns the records that bring the register in line with a district
-// file, or none if nothing changed. cal is the file's base calendar with its overrides
-// applied. A nil framework keeps the one in force. by is an officer or CommandLine, and
-// at is truncated to microseconds. The caller appends the records; s is not modified.
-// The error wraps ErrInvalidFile, ErrBackdated or ErrLeft.
+// RecordsForFile returns the records that would make the district's configuration match a configuration file. The
+// result is empty if nothing differs. It does not modify s; the caller must append the records to the log.
+//
+// The calendar must already include the file's own hours and days off. The indicator set holds the rules for detecting
+// problems in cases, and nil keeps the current rules. Each record gets the given author (an officer's id or
+// [CommandLine]) and time, truncated to microseconds.
+//
+// Any error wraps ErrInvalidFile, ErrBackdated or ErrLeft.
 func (s *State) RecordsForFile(
 	f *organisation.File, cal *calendar.Calendar, indicatorSet *finding.IndicatorSet, by string, at time.Time,
 ) ([]Record, error) {
@@ -435,20 +456,22 @@ func (s *State) RecordsForFile(
 		return nil, fmt.Errorf("%w: district %q, not %q", ErrInvalidFile, f.District, s.District)
 	}
 	for _, diag := range f.Check() {
-		if !diag.Warning { // a warning is advice, and does not keep a file from being recorded
+		if !diag.Warning { // warnings do not prevent recording
 			return nil, fmt.Errorf("%w: %s: %s", ErrInvalidFile, diag.Path, diag.Text.EN)
 		}
 	}
 
-	changes := s.calendarChange(cal) // WithOverrides expects it first
-	// The register remembers the highest revision, so that an older file can be recognised. A lower one, or the 0 of a
-	// file without revisions, must not replace it.
+	changes := s.calendarChange(cal) // WithOverrides expects the calendar record to come first
+	// Record the revision only if it is the highest so far, so that an older file can be recognised later. A file
+	// without a revision has 0.
 	if f.Revision > s.Revision {
 		changes = append(changes, Record{Kind: RevisionKind, Body: strconv.Itoa(f.Revision)})
 	}
 	changes = append(changes, s.indicatorSetChange(indicatorSet)...)
 
-	// A procedure may have been adopted since the file was checked.
+	// A district that is neither a member of a province nor merged into another chooses its own procedure versions
+	// (keepsOwnStandard). If it has chosen a version by an adoption (a dated decision), the file must not set that
+	// version. Check that again here, because an adoption may have been recorded since the file was validated.
 	keepsOwnStandard := f.Membership == nil && f.ContinuedBy == ""
 	facts := slices.DeleteFunc(s.Timeline.DiffFile(f), func(change organisation.Fact) bool {
 		return keepsOwnStandard && change.Kind == organisation.ProcedureFact && s.IsAdopted(change.Key)
@@ -457,21 +480,27 @@ func (s *State) RecordsForFile(
 	return s.chain(changes, by, at)
 }
 
-// RecordsForFacts is like RecordsForFile for single changes of the organisation. None of
-// them may repeat a fact that is already in force.
+// RecordsForFacts returns the records to append to the configuration log for individual changes, such as adding an
+// officer. Each change is a fact, and must differ from the current configuration. Each record gets the given author and
+// time. RecordsForFacts does not modify s.
 func (s *State) RecordsForFacts(facts []organisation.Fact, by string, at time.Time) ([]Record, error) {
 	return s.chain(recordsOf(facts), by, at)
 }
 
-// RecordsForCalendar is like RecordsForFacts, and also puts a calendar in force unless it is.
+// RecordsForCalendar is like [State.RecordsForFacts], but also replaces the district's calendar. It returns the records
+// to append to the configuration log: one for the calendar, if it has changed, and one for each other change (fact).
 func (s *State) RecordsForCalendar(
 	cal *calendar.Calendar, facts []organisation.Fact, by string, at time.Time,
 ) ([]Record, error) {
 	return s.chain(append(s.calendarChange(cal), recordsOf(facts)...), by, at)
 }
 
-// WithOverrides adds the description of the calendar to the result of RecordsForFile or RecordsForCalendar. It becomes
-// a part of the record that changes the calendar. If only the description changes, it gets a record of OverridesKind.
+// WithOverrides records which parts of a calendar the district has set itself, such as its own days off. The overrides
+// parameter describes those parts in JSON. WithOverrides adds it to the pending records from RecordsForFile or
+// RecordsForCalendar, and recomputes their positions and hashes.
+//
+// If the records include a new calendar, the overrides are stored in that record. Otherwise they get a record of
+// OverridesKind, unless they are unchanged.
 func (s *State) WithOverrides(records []Record, overrides, by string, at time.Time) ([]Record, error) {
 	switch {
 	case len(records) > 0 && records[0].Kind == CalendarKind:
@@ -484,7 +513,7 @@ func (s *State) WithOverrides(records []Record, overrides, by string, at time.Ti
 	return s.chain(records, by, at)
 }
 
-// calendarChange returns the record that puts a calendar in force, or none if it is.
+// calendarChange returns a record that makes cal the district's calendar, or nil if cal is already the latest calendar.
 func (s *State) calendarChange(cal *calendar.Calendar) []Record {
 	old := s.LatestCalendar()
 	if old != nil && old.Version() == cal.Version() {
@@ -493,7 +522,8 @@ func (s *State) calendarChange(cal *calendar.Calendar) []Record {
 	return []Record{{Kind: CalendarKind, Key: cal.Version(), Body: cal.JSON(), calendar: cal}}
 }
 
-// indicatorSetChange returns the record that puts a framework in force, or none if it is in force or nil.
+// indicatorSetChange returns a record that replaces the district's indicator set (its rules for detecting problems in
+// cases). It returns nil if indicatorSet is nil or is already the latest set.
 func (s *State) indicatorSetChange(indicatorSet *finding.IndicatorSet) []Record {
 	if indicatorSet == nil {
 		return nil
@@ -505,7 +535,8 @@ func (s *State) indicatorSetChange(indicatorSet *finding.IndicatorSet) []Record 
 	return []Record{{Kind: IndicatorSetKind, Key: indicatorSet.Version(), Body: indicatorSet.JSON()}}
 }
 
-// RecordsForGap is like RecordsForFile for the confirmation of a gap.
+// RecordsForGap returns the record to append to the configuration log when somebody confirms that a jump of the system
+// clock is correct. It does not modify s.
 func (s *State) RecordsForGap(gap Gap, by string, at time.Time) ([]Record, error) {
 	body, err := json.Marshal(gap)
 	if err != nil {
@@ -522,10 +553,13 @@ func recordsOf(facts []organisation.Fact) []Record {
 	return changes
 }
 
-// chain numbers, links and hashes changes, in place, as the next records of the register. The error wraps ErrBackdated
-// or ErrLeft.
+// chain turns changes into the next records of the configuration log. It fills in each record's district, position,
+// time, author and hashes, in place, and returns the slice. It does not modify s.
+//
+// The error wraps ErrBackdated if the time precedes the last record, or ErrLeft if the district has been relocated to
+// another database.
 func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, error) {
-	// Recording nothing is no change, so it succeeds even with an earlier time or in a district that has left.
+	// With nothing to record, succeed even if the time is too early or the district has been relocated.
 	if len(changes) == 0 {
 		return changes, nil
 	}
@@ -534,7 +568,7 @@ func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, erro
 	if at.Before(s.At) {
 		return nil, fmt.Errorf("%w: %s", ErrBackdated, s.At.Format(time.RFC3339Nano))
 	}
-	if s.HasLeft() && changes[0].Kind != EpochKind { // only an epoch can reopen the district
+	if s.HasLeft() && changes[0].Kind != EpochKind { // only a new epoch can reopen a relocated district
 		return nil, fmt.Errorf("%q: %w", s.District, ErrLeft)
 	}
 
@@ -546,7 +580,7 @@ func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, erro
 		rec.At = at
 		rec.By = by
 		rec.Prev = prev
-		rec.Virtual = s.Virtual && rec.Position == 1 // a fold takes the kind of clock from the first record
+		rec.Virtual = s.Virtual && rec.Position == 1 // only the first record stores the kind of clock
 		rec.checkpoint()
 		prev = rec.Hash
 	}

@@ -6,16 +6,18 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Withdrawal is the body of a record of [WithdrawalKind]. A register gets one when a version of a procedure is
-// withdrawn from its district, and another when that is lifted.
+// Withdrawal records that a faulty version of a procedure was withdrawn from a district, so that no new case gets that
+// version. If the withdrawal is later cancelled, the configuration log gets another Withdrawal with IsLifted set. It is
+// the body of a record of [WithdrawalKind].
 type Withdrawal struct {
 	Procedure string `json:"procedure"`
 	Version   int    `json:"version"`
 	IsLifted  bool   `json:"lifted,omitempty"`
 }
 
-// addWithdrawal applies a record of WithdrawalKind, or returns why it is invalid. It replaces any earlier record about
-// the same version.
+// addWithdrawal updates s with r, a configuration log record that withdraws a version of a procedure or cancels such a
+// withdrawal. Only the latest record about each version is kept. It returns a description of the problem if r is
+// invalid, and otherwise the zero Text.
 func (s *State) addWithdrawal(r *Record) (reason i18n.Text) {
 	var withdrawal Withdrawal
 	if reason := r.readBody(&withdrawal); !reason.IsZero() {
@@ -29,7 +31,8 @@ func (s *State) addWithdrawal(r *Record) (reason i18n.Text) {
 	return i18n.Text{}
 }
 
-// IsFaulty reports whether the register says that a version is withdrawn, so that no earlier receipt may choose it.
+// IsFaulty reports whether the given version of a procedure is currently withdrawn from the district as faulty. No new
+// case gets a faulty version, even if its application was received before the withdrawal.
 func (s *State) IsFaulty(procedure string, version int) bool {
 	return slices.ContainsFunc(s.withdrawals, func(w Withdrawal) bool {
 		return w.Procedure == procedure && w.Version == version && !w.IsLifted

@@ -15,33 +15,38 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Mode says what a call is going to do.
+// Mode tells [Begin] whether a call will read or write, so that Begin can prepare the right view of the store.
 type Mode uint8
 
-// The modes of [Begin].
+// Values of [Mode].
 const (
-	// Present reads the store as it is now, whatever time the scope asks about.
+	// Present reads the store as it is now, even if the client has asked to view a past time.
 	Present Mode = iota
-	// Change writes. [Begin] returns ErrInvalid for a scope about another time, and ErrUnavailable while
-	// the system clock is not trusted.
+	// Change is for a call that writes. [Begin] returns ErrInvalid if the client is viewing another time. It returns
+	// ErrUnavailable while the engine distrusts the system clock, as after the clock has jumped.
 	Change
-	// ChangeIgnoringClock is Change for a call that may write while the system clock is not trusted.
+	// ChangeIgnoringClock is like Change, but is allowed even while the engine distrusts the system clock.
 	ChangeIgnoringClock
-	// Query reads cases as of the scope's time, with everything that has fallen due by then.
+	// Query reads cases as they are now, or as of a past time if the client has asked for one. Timers that were due by
+	// that time but have not fired yet are applied in memory.
 	Query
-	// ConfigLogQuery is Query for a call that reads no case, and so need not compute what has fallen due.
+	// ConfigLogQuery is a cheaper form of Query for a call that reads only the configuration of districts, and no
+	// cases.
 	ConfigLogQuery
 )
 
-// Call is one call on behalf of a caller. It remembers what it has read, so it must not outlive the method that
-// began it. It is not safe for concurrent use, and must not be copied, because its parts point to each other.
+// Call holds the state of one API call, such as listing cases for an officer: who is calling, and what has been read so
+// far. Create a Call with [Begin].
+//
+// A Call caches what it reads, so it must not outlive the API method that began it. It is not safe for concurrent use.
+// It must not be copied, because its fields point to each other.
 type Call struct {
 	snapshot.Snapshot
-	// Rights checks what the caller may do and see.
+	// Rights checks the caller's permissions.
 	Rights authz.Checker
-	// Read reads one case.
+	// Read loads cases with their journals and personal data.
 	Read casereader.Reader
-	// Find looks up what the caller has named.
+	// Find resolves the case numbers and names that the caller has typed.
 	Find lookup.Finder
 	// List lists and searches cases.
 	List listing.Lister
@@ -49,18 +54,19 @@ type Call struct {
 
 func newCall(snap snapshot.Snapshot) *Call {
 	c := &Call{Snapshot: snap}
-	c.Rights = authz.New(&c.Snapshot, c.Find.Officer) // binds the address of c.Find, which is filled in below
+	c.Rights = authz.New(&c.Snapshot, c.Find.Officer) // c.Find is set below; the method value only keeps its address
 	c.Read = casereader.New(&c.Snapshot, &c.Rights)
 	c.Find = lookup.New(&c.Snapshot, &c.Rights)
 	c.List = listing.New(&c.Snapshot, &c.Rights, &c.Read, &c.Find)
 	return c
 }
 
-// Begin starts a call. It returns ErrUnauthenticated if the caller is not known, and ErrDenied if they are a service
-// that may not act for whom it names. It checks no other right.
+// Begin starts an API call for the caller named in scope. It returns ErrUnauthenticated if scope names no caller. It
+// returns ErrDenied if the caller is a service (an external program) that is not allowed to act as it claims. Begin
+// checks no other permission, so use [Call.Rights] for the operation itself.
 //
-// The returned context caches the districts' registers. Use it for checks and reads. Use the original
-// context to change a register, because a change must see every new record.
+// The returned context caches the districts' configuration logs. Use it for permission checks and reads. To change a
+// configuration log, use the original context, because a change must see the latest records.
 func Begin(ctx context.Context, scope snapshot.Scope, mode Mode) (context.Context, *Call, error) {
 	isChange := mode == Change || mode == ChangeIgnoringClock
 	if isChange && scope.IsRewound() {
@@ -78,7 +84,8 @@ func Begin(ctx context.Context, scope snapshot.Scope, mode Mode) (context.Contex
 	return ctx, c, nil
 }
 
-// BeginOver is [Begin] for a query that reads another store than the engine's.
+// BeginOver is like [Begin] in [Query] mode, but reads cases from the given store instead of the engine's store. Random
+// sampling uses it to read each case only up to a chosen journal entry.
 func BeginOver(ctx context.Context, scope snapshot.Scope, below store.Store) (context.Context, *Call, error) {
 	ctx, c, err := Begin(ctx, scope, Present)
 	if err != nil {
@@ -90,7 +97,8 @@ func BeginOver(ctx context.Context, scope snapshot.Scope, below store.Store) (co
 	return ctx, c, nil
 }
 
-// prepare does what a mode needs before the call reads anything.
+// prepare does the setup that mode requires: it checks the system clock before a write, or builds a query's view of the
+// store.
 func (c *Call) prepare(ctx context.Context, mode Mode) error {
 	switch mode {
 	case Change:
@@ -105,7 +113,9 @@ func (c *Call) prepare(ctx context.Context, mode Mode) error {
 	return nil
 }
 
-// becomeQuery makes the call read the store below as of the time, or the entry, that its scope asks about.
+// becomeQuery makes c a read-only query, which shows the given store as it is now or as it was at a requested time. The
+// client may request the moment just after a certain journal entry. The caller must then be allowed to see that entry's
+// case.
 func (c *Call) becomeQuery(ctx context.Context, below store.Store) error {
 	entry := c.RewoundToEntry
 	if entry == nil {
@@ -119,8 +129,8 @@ func (c *Call) becomeQuery(ctx context.Context, below store.Store) error {
 	return c.RewindToEntry(ctx, below, k, entry.Seq)
 }
 
-// With returns a call that sees the store as c does, but has another scope. If the operator acts for an officer
-// in c, they do so in the result too. c does not change.
+// With returns a copy of c that has a different scope (caller, language and district), but the same view of the store.
+// The copy keeps any restriction set by [authz.Checker.ActAs].
 func (c *Call) With(scope snapshot.Scope) *Call {
 	derived := newCall(c.Snapshot)
 	derived.Scope = scope
@@ -128,7 +138,8 @@ func (c *Call) With(scope snapshot.Scope) *Call {
 	return derived
 }
 
-// FindAndRead reads the case that ref names, with its journal, if the caller may perform op on it.
+// FindAndRead loads a case and its journal, after checking that the caller may perform op on the case. The ref
+// parameter identifies the case, for example by its number or id.
 func (c *Call) FindAndRead(ctx context.Context, ref string, op auth.Operation) (*presenter.Case, error) {
 	k, err := c.Find.Case(ctx, ref, op)
 	if err != nil {

@@ -9,23 +9,27 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Credential describes a token or an invitation, without its secret.
+// Credential describes an API token, or an invitation (a link for setting a password), for [Engine.RecordCredential].
+// It does not contain the secret.
 type Credential struct {
 	IsInvitation bool
-	// IsReset marks an invitation for an officer who has a password. The Reset hooks are called for it.
+	// IsReset marks an invitation that can replace an officer's existing password.
 	IsReset bool
 	// ID identifies the credential. For is the officer or the service that it authenticates.
 	ID  string
 	For view.Identity
-	// By is the officer who issues the credential, or zero for the command line.
+	// By is the officer who issues the credential, or zero if it is issued from the command line.
 	By view.Identity
 	// Until is the time at which the credential expires.
 	Until time.Time
 }
 
-// RecordCredential records a credential in the register of the district cred.For.District, and then calls the Reset
-// hooks if it resets a password. Call it before the credential is issued, so that none works that the register does
-// not show. It is for a package that signs officers in, and checks no right.
+// RecordCredential records that an API token or a password link is being issued. The record goes in the configuration
+// log of the credential holder's district. For a password reset, RecordCredential also calls the plugins' Reset hooks.
+// It checks no permission.
+//
+// Package signin must call RecordCredential before issuing the credential, so that every working credential appears in
+// the log.
 func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
 	scope := e.As(cred.By)
 	if cred.By.Officer == "" {
@@ -34,7 +38,8 @@ func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
 
 	district := cred.For.District
 
-	// readCtx caches the registers, so the change below uses ctx, with which it sees every new record.
+	// readCtx caches configuration logs, so use it only for reading. The append below uses ctx, in order to see the
+	// latest records.
 	readCtx, call, err := Begin(ctx, scope, Present)
 	if err != nil {
 		return err
@@ -50,7 +55,7 @@ func (e *Engine) RecordCredential(ctx context.Context, cred Credential) error {
 	}
 	body := configlog.Credential{Officer: cred.For.Officer, Until: cred.Until}
 	if service := cred.For.Service; service != nil {
-		body.Service, _ = json.Marshal(service) // strings and booleans cannot fail
+		body.Service, _ = json.Marshal(service) // cannot fail: a Service has only strings and booleans
 	}
 	err = e.Districts.AppendEvidence(ctx, district, author, func(*configlog.State) ([]configlog.Record, error) {
 		return []configlog.Record{configlog.Evidence(kind, cred.ID, body)}, nil

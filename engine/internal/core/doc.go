@@ -1,20 +1,24 @@
-// Package core is what package engine and the features share. It lies below both, so the compiler checks every step
-// from a public type to the store, and the public documentation shows none of it.
+// Package core holds the implementation that package engine shares with the feature packages, such as admin, audit and
+// report. It lets those packages reach the store from a public Engine or Client, without adding anything to the public
+// API and without type assertions.
 //
-// The public types Engine and Client each embed a [Handle]. [Unwrap] returns what it holds: an [Engine], which does
-// the work that has no caller, or the scope of a client. A method that acts for a client passes that scope to
-// [Begin], checks the right through the [Call] that it gets, and then reads or writes:
+// The public types Engine and Client each embed a [Handle], and [Unwrap] returns the value inside. For an Engine, that
+// value is this package's [Engine], which does the work that needs no caller. For a Client, it is a scope, which says
+// who is calling, about which district and as of when.
+//
+// A method that acts for a client passes the scope to [Begin]. It checks permissions through the returned [Call], and
+// then reads or writes:
 //
 //	ctx, call, err := core.Begin(ctx, core.Unwrap(client), core.Query)
 //	district, err := call.Rights.DistrictFor(ctx, auth.OpReport)
 //
-// A call has five parts, each in a package of its own. Each imports only those before it:
+// A Call has five parts, each in its own package. A part may import only the parts that are listed before it:
 //
-//   - snapshot shows districts and cases as of the call's time, without rights. Call embeds it.
+//   - snapshot loads districts and cases as of the call's time, and checks no permissions. Call embeds it.
 //   - authz decides what the caller may do and see: call.Rights.
-//   - casereader reads one case with its journal and values: call.Read.
-//   - lookup finds what a number, key or name refers to: call.Find.
-//   - listing lists and searches: call.List.
+//   - casereader reads a case with its journal and personal data: call.Read.
+//   - lookup resolves case numbers, keys and names: call.Find.
+//   - listing lists and searches cases: call.List.
 //
-// Commands are not here. Package command prepares them, and package node commits them.
+// Commands are handled elsewhere: package command prepares them, and package node commits them.
 package core

@@ -22,16 +22,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Engine is an engine without a caller. No method checks a right. It is safe for concurrent use.
+// Engine is the implementation behind the public type engine.Engine. It does the work that is not tied to a caller,
+// such as delivering events to handlers, so its methods check no permissions. It is safe for concurrent use.
 type Engine struct {
 	*snapshot.Source
-	// OnDelivery, if set, is called after each call of a handler. It must be set before the engine runs.
+	// OnDelivery, if not nil, is called after each attempt to deliver an event to a handler. It must be set before the
+	// engine runs.
 	OnDelivery func(ctx context.Context, name string, d subscription.Delivery, start time.Time, err error)
 
 	scans scanSchedule
 }
 
-// Open returns an engine over a store. It writes nothing, and starts nothing.
+// Open returns an engine that uses config.Store. It writes nothing to the store, and starts no background work.
 func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
 	if config.Store == nil {
 		return nil, errs.New(errs.ErrInvalid, "no store is configured; set Config.Store")
@@ -40,7 +42,7 @@ func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	// Attachments are optional. Wrapping nil would make the engine believe that it has a place for files.
+	// Attachments are optional. Do not wrap a nil value, because the engine would then assume that it can store files.
 	if config.Attachments != nil {
 		config.Attachments = &attachment.Marked{Attachments: config.Attachments, Items: config.Store}
 	}
@@ -64,16 +66,17 @@ func Open(ctx context.Context, config snapshot.Config) (*Engine, error) {
 	}
 	e.Source = snapshot.NewSource(n, &config, above)
 
-	// The scan comes first in RunOnce, so that the deliveries of the same run know what other engines have stored.
+	// Reload the subscriptions before processing cases, so that deliveries take account of changes by other engines.
 	n.Scheduler.AddJob(scheduler.Job{Name: "subscriptions", Do: e.scanIfChanged, BeforeCases: true})
 	return e, nil
 }
 
-// AddHooks adds the hooks of a plugin. It may be called only from the plugin's Attach method.
+// AddHooks registers a plugin's callbacks with the engine. It may be called only from the plugin's Attach method.
 func (e *Engine) AddHooks(hooks plugin.Hooks) { e.Hooks = append(e.Hooks, hooks) }
 
-// openCases implements [districts.Above].OpenCases. With an error it returns the cases found until then, which some
-// callers still count.
+// openCases returns a district's open cases of one procedure, so that they can be counted by version. Like other
+// statistics, it omits confidential cases. After an error, it also returns the cases found so far. It implements
+// [districts.Callbacks].OpenCases.
 func (e *Engine) openCases(ctx context.Context, district, procedure string) ([]*casefile.Case, error) {
 	ctx, call, err := Begin(ctx, e.Operator().ConfinedTo(district), Query)
 	if err != nil {
@@ -89,7 +92,9 @@ func (e *Engine) openCases(ctx context.Context, district, procedure string) ([]*
 	return open, err
 }
 
-// describeHistory implements [districts.Above].History.
+// describeHistory turns changes to a district's configuration into a readable history, in the language d.Lang. The runs
+// parameter lists the procedures that the district runs, and supplies their titles. It implements
+// [districts.Callbacks].History.
 func (e *Engine) describeHistory(
 	ctx context.Context, d *presenter.District, changes []configlog.Change, runs []*source.Summary,
 ) (adminview.ConfigLogHistory, error) {
@@ -100,7 +105,8 @@ func (e *Engine) describeHistory(
 	return call.History(ctx, d, changes, runs)
 }
 
-// findOfficer implements [districts.Above].Officer.
+// findOfficer looks up a typed name or id among a district's officers, and returns the officer's id. It implements
+// [districts.Callbacks].Officer.
 func (e *Engine) findOfficer(ctx context.Context, district, typed string) (string, error) {
 	ctx, call, err := Begin(ctx, e.Operator().ConfinedTo(district), Present)
 	if err != nil {

@@ -2,8 +2,9 @@ package core
 
 import "github.com/motcua/motcua/engine/internal/core/snapshot"
 
-// Handle carries the implementation of a public type, which embeds it. It has no exported member, so it adds nothing
-// to that type's API. It holds its value directly, so a copy of a client never shares its scope.
+// Handle hides an internal value inside a public type, such as engine.Client, which embeds the Handle. Other packages
+// of this module get the value with [Unwrap]. Handle has no exported members, so it adds nothing to the public API. It
+// stores the value directly, so a copy of a client has its own scope.
 type Handle[T any] struct{ impl T }
 
 // NewHandle returns a handle that holds impl.
@@ -11,26 +12,29 @@ func NewHandle[T any](impl T) Handle[T] { return Handle[T]{impl} }
 
 func (h Handle[T]) unwrap() T { return h.impl }
 
-// Unwrap returns what the [Handle] of a public value holds: an *[Engine] for an *engine.Engine, a snapshot.Scope for an
-// *engine.Client, and the entry for an engine.Result. Only package engine and the features call it.
+// Unwrap returns the internal value that a public type keeps in its embedded [Handle]. That is an *[Engine] for an
+// *engine.Engine, a snapshot.Scope for an *engine.Client, and the journal entry for an engine.Result. Only package
+// engine and the feature packages, such as admin and report, call Unwrap.
 func Unwrap[T any](public interface{ unwrap() T }) T { return public.unwrap() }
 
 //nolint:unused // ForApplicant calls it through a type parameter, which the linter does not follow
 func (h *Handle[T]) rewrap(impl T) { h.impl = impl }
 
-// clientPointer is *engine.Client, which this package cannot name.
+// clientPointer is a type constraint that stands for *engine.Client. This package cannot name that type, because
+// importing package engine would create a cycle.
 type clientPointer[Client any] interface {
 	*Client
 	unwrap() snapshot.Scope
 	rewrap(snapshot.Scope)
 }
 
-// ForApplicant returns a copy of the operator's client that sends commands and uploads for an applicant. Its commands
-// have the actor "applicant", with the applicant's service and channel. Its command ids and its uploads are the
-// applicant's own, and it opens cases only as their login may.
+// ForApplicant returns a copy of the operator's (fully privileged) client that sends commands and uploads files on
+// behalf of an applicant. Its commands are recorded with the actor "applicant", and with the portal and channel that
+// the applicant used. Command ids and uploads are kept separately for each applicant. The client can open only the
+// cases that the applicant may open.
 //
-// In everything else it remains the operator. So the caller must check that a case is the applicant's, and must not
-// pass on a response or an error as it is.
+// In all other respects the client keeps the operator's permissions. The calling code must therefore check that a case
+// belongs to the applicant, and must filter responses and errors before showing them.
 func ForApplicant[Client any, Pointer clientPointer[Client]](operator Pointer, who snapshot.Applicant) Pointer {
 	scope := operator.unwrap()
 	scope.Applicant = who

@@ -18,15 +18,15 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// handlerGrace is how long a handler has to return once its context has ended.
+// handlerGrace is how long the engine waits for an event handler to return after the handler's context is done.
 const handlerGrace = time.Second
 
-// CallHandler calls handle for a delivery to the named subscription. It limits the call to Config.HandlerTimeout, and
-// reports it. handle is the program's code, which may panic, end its goroutine or never return. It runs on the caller's
-// goroutine all the same, which saves starting one for each event.
+// CallHandler delivers one event to the named subscription by calling handle, with a timeout of Config.HandlerTimeout.
+// It reports the attempt to OnDelivery, and logs any failure. A panic in handle is returned as an error.
 //
-// A panic is returned as an error. If handle ends its goroutine, or is still running a grace period after its context
-// has ended, the delivery is abandoned, and CallHandler never returns.
+// To avoid starting a goroutine for each event, handle runs on the calling goroutine. That goroutine is lost if handle
+// calls runtime.Goexit, or keeps running for too long after its context is done. CallHandler then never returns, and
+// delivery.Abandon continues the deliveries on another goroutine.
 func (e *Engine) CallHandler(
 	outer context.Context, name string, delivery subscription.Delivery, handle func(context.Context) error,
 ) (err error) {
@@ -34,7 +34,7 @@ func (e *Engine) CallHandler(
 	defer cancel()
 	start := time.Now()
 
-	// The handler may return just as it is abandoned. Whichever side sets isOver first reports the attempt.
+	// The handler may return just as it is being abandoned. Whichever side sets isOver first reports the attempt.
 	var isOver atomic.Bool
 	abandon := func(failure error) {
 		if wasOver := isOver.Swap(true); wasOver {
@@ -45,7 +45,7 @@ func (e *Engine) CallHandler(
 	}
 
 	stopWatching := context.AfterFunc(ctx, func() {
-		// A short timeout shortens the grace too, so that a stuck handler is abandoned within twice the timeout.
+		// Cap the grace period at the timeout, so that a stuck handler is abandoned within twice the timeout.
 		grace := min(handlerGrace, e.Config.HandlerTimeout)
 		time.AfterFunc(grace, func() {
 			abandon(fmt.Errorf("the handler did not return: %w", ctx.Err()))
@@ -58,13 +58,13 @@ func (e *Engine) CallHandler(
 		if panicValue := recover(); panicValue != nil {
 			err = fmt.Errorf("panic: %v\n%s", panicValue, debug.Stack())
 		} else if !hasReturned {
-			// The handler called runtime.Goexit, so another goroutine must go on with the work of this one.
+			// The handler called runtime.Goexit, so this goroutine is ending and another must continue its work.
 			go abandon(errors.New("the handler ended its goroutine"))
 			return
 		}
 
 		if wasAbandoned := isOver.Swap(true); wasAbandoned {
-			runtime.Goexit() // Delivery.Abandon has taken over the work of this goroutine
+			runtime.Goexit() // Delivery.Abandon has already taken over this goroutine's work
 		}
 		e.reportDelivery(ctx, name, delivery, start, err, outer.Err() != nil)
 	}()
@@ -74,12 +74,13 @@ func (e *Engine) CallHandler(
 	return err
 }
 
-// reportDelivery reports an attempt of a handler to OnDelivery. It also logs a failure to Config.Log, unless the engine
-// has interrupted the attempt.
+// reportDelivery passes the result of one attempt to deliver an event to e.OnDelivery, and logs a warning if the
+// attempt failed. The isInterrupted parameter means that the engine itself cancelled the attempt, as at shutdown, so no
+// warning is logged.
 func (e *Engine) reportDelivery(
 	ctx context.Context, name string, delivery subscription.Delivery, start time.Time, err error, isInterrupted bool,
 ) {
-	// A handler may postpone a delivery without trying it. That is no attempt, so there is nothing to report.
+	// A handler may postpone a delivery without attempting it. There is then nothing to report.
 	if !subscription.WasTried(err) {
 		return
 	}
@@ -89,7 +90,7 @@ func (e *Engine) reportDelivery(
 	if err == nil {
 		return
 	}
-	if isInterrupted { // the engine ended the call, as when it stops, so the handler deserves no warning
+	if isInterrupted {
 		return
 	}
 
@@ -108,15 +109,18 @@ func (e *Engine) reportDelivery(
 	}
 }
 
-// EventOf describes a delivered entry with its case as it was then, so that a repeat shows no later move of the case.
-// Without names, officers appear by their ids. Webhooks ask for that, because their events carry no personal data.
+// EventOf builds the event that an event handler or a webhook receives for a delivery. The event shows the case as it
+// was just after the delivered journal entry, so that a retry does not show later transitions.
+//
+// If withNames is false, officers appear only by their ids. Webhooks use this, because their events must contain no
+// personal data.
 func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, withNames bool) (view.Event, error) {
 	ctx, call, err := Begin(ctx, e.Operator(), Present)
 	if err != nil {
 		return view.Event{}, err
 	}
 
-	if delivery.Epoch != nil { // the delivery announces a new epoch, and has no case
+	if delivery.Epoch != nil { // a new epoch (generation of the database, as after a restore) concerns no case
 		district, err := call.District(ctx, delivery.District)
 		if err != nil {
 			return view.Event{}, err
@@ -134,7 +138,7 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 	if err != nil {
 		return view.Event{}, err
 	}
-	// Each call has its own copy of the district's facts, so dropping the names affects no other response.
+	// Each call has its own copy of the district, so removing the names affects no other response.
 	if !withNames {
 		district.Names = &presenter.Names{District: district.Names.District}
 	}
@@ -173,14 +177,16 @@ func (e *Engine) EventOf(ctx context.Context, delivery subscription.Delivery, wi
 	return event, nil
 }
 
-// deliveredEvent builds the event for the last entry of a case, which must have its history and its procedure.
+// deliveredEvent builds the event that a subscriber receives for a journal entry. The entry must be the last in
+// described.Entries. The case's History and procedure definition must already be loaded.
 func deliveredEvent(described *presenter.Case, entry *journal.Entry, delivery *subscription.Delivery) view.Event {
 	event := described.Event(entry, delivery.Position)
-	// After a restore another entry may get the same sequence number, but not the same hash.
+	// Include the hash in the ID, because after a restore from a backup a different entry may get the same sequence
+	// number.
 	event.ID = fmt.Sprintf("%s_%s_%d_%x", delivery.District, delivery.Case, delivery.Seq, delivery.Hash[:4])
 	event.BeyondCalendar = described.File.BeyondCalendar()
 
-	// The handler may change what it gets, and these slices belong to an entry that is cached.
+	// Copy these slices, because they belong to a cached entry and the handler may modify them.
 	event.Entry.Lacks = slices.Clone(event.Entry.Lacks)
 	event.Entry.Slips = slices.Clone(event.Entry.Slips)
 	event.Entry.Evidence = slices.Clone(event.Entry.Evidence)

@@ -10,8 +10,10 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/overlay"
 )
 
-// Rehearse makes a change in an engine that reads the store of live, has no plugins and writes only to memory. It
-// starts with copies of live's caches, so live learns nothing of the change. The result tells the change's effects.
+// Rehearse does a dry run of a configuration change. It calls change with a temporary engine that reads the live
+// engine's store, but writes only to memory. The result shows the districts with and without the change.
+//
+// The temporary engine has no plugins and uses copies of the caches, so the live engine is not affected.
 func Rehearse(ctx context.Context, live *snapshot.Source, change func(*Engine) error) (*districts.Rehearsed, error) {
 	now, err := live.Now(ctx)
 	if err != nil {
@@ -22,7 +24,7 @@ func Rehearse(ctx context.Context, live *snapshot.Source, change func(*Engine) e
 	config := *live.Config
 	config.Store = written
 	config.Attachments = nil
-	config.Random = rand.Reader // with a seeded source, a dry run must not change the ids that follow
+	config.Random = rand.Reader // do not consume a seeded source, which would change later ids
 	config.Log = slog.New(slog.DiscardHandler)
 	config.AccessLog = nil
 	stage, err := Open(ctx, config)
@@ -40,7 +42,7 @@ func Rehearse(ctx context.Context, live *snapshot.Source, change func(*Engine) e
 	return &districts.Rehearsed{Live: live.Districts, Stage: stage.Districts, Written: written}, nil
 }
 
-// rehearse implements [districts.Above].Rehearse.
+// rehearse does a dry run of a change to districts; see [Rehearse]. It implements [districts.Callbacks].Rehearse.
 func (e *Engine) rehearse(ctx context.Context, change func(*districts.Service) error) (*districts.Rehearsed, error) {
 	return Rehearse(ctx, e.Source, func(stage *Engine) error { return change(stage.Districts) })
 }

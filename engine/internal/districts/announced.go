@@ -10,15 +10,21 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// maxHolidayShift is how many days a proposed day off may lie from the one that replaces it.
+// maxHolidayShift is the maximum number of days by which an announcement can move a provisional holiday. A new day off
+// that is further away does not count as its replacement.
 const maxHolidayShift = 7
 
 // fixedHolidayYears is how many years in a row a holiday must fall on one date for that date to count as fixed.
 const fixedHolidayYears = 4
 
-// checkAnnounced refuses a file that announces a year without its holidays. An announcement settles their dates, but
-// abolishes none. A year that the district has announced already gets only a warning, so that its file still loads, and
-// a holiday that was indeed abolished can be removed afterwards.
+// checkAnnounced validates a district file that lists the official days off for a year. Such a list replaces the
+// provisional days off in the shared calendar, so a forgotten holiday would silently become a working day.
+//
+// A missing holiday is an error when the year is first announced. After that it is only a warning, so that an abolished
+// holiday can be removed. A holiday that seems to have moved also causes a warning. Warnings are added to
+// file.warnings.
+//
+// The local and adopted parameters are used to find the shared calendar; see baseCalendar.
 func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopted *calendar.Data) error {
 	if len(file.Announced) == 0 {
 		return nil
@@ -35,7 +41,7 @@ func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopt
 	}
 
 	moved, dropped := changedHolidays(base, file.Overrides())
-	if inForce != nil { // only the load that moves a day warns of it
+	if inForce != nil { // warn only on the load that first moves the day
 		moved = slices.DeleteFunc(moved, func(date calendar.Date) bool { return len(inForce.Hours(date)) > 0 })
 	}
 	if len(moved) > 0 {
@@ -50,15 +56,20 @@ func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopt
 	message := i18n.T("the announced days off replace the proposed ones, but the list lacks %s; list every day off of the year, including the statutory holidays",
 		joinDates(dropped))
 	diag := file.Warning("announced", message)
-	if file.opts.plannedFor == 0 { // a scheduled file was accepted when it was scheduled
+	// If the file was scheduled earlier, it was accepted then, so a missing holiday stays a warning.
+	if file.opts.plannedFor == 0 {
 		diag.Warning = inForce != nil && !slices.ContainsFunc(dropped, inForce.Provisional)
 	}
 	file.warnings = append(file.warnings, diag)
 	return errmap.WrapFileError(file.warnings.Err())
 }
 
-// changedHolidays returns the proposed days off that an announcement turns into working days. A day is moved if its
-// date is not fixed and a new day off nearby stands for it alone. Otherwise it is dropped.
+// changedHolidays compares a shared calendar's provisional (proposed) days off with the official list that a district
+// has announced. The base parameter is the shared calendar, and own holds the district's list. It returns the proposed
+// days off that the list lacks, in two groups.
+//
+// A day has moved if the list has a new day off within maxHolidayShift days of it. Each new day off accounts for only
+// one such day, and a holiday with a fixed date cannot move. The remaining days have been dropped, perhaps by mistake.
 func changedHolidays(base *calendar.Data, own calendar.Overrides) (moved, dropped []calendar.Date) {
 	proposed, announced := daysOff(base, base.Closures), daysOff(base, own.Closures)
 	isProposed := func(date calendar.Date) bool { return slices.Contains(proposed, date) }
@@ -81,7 +92,8 @@ func changedHolidays(base *calendar.Data, own calendar.Overrides) (moved, droppe
 	return moved, dropped
 }
 
-// daysOff returns the days of the base's working week that the closures close entirely, in ascending order.
+// daysOff returns the dates of the closures that last a whole day, in ascending order. It omits dates that are weekly
+// days off in the base calendar anyway, such as Sundays.
 func daysOff(base *calendar.Data, closures []calendar.Closure) (dates []calendar.Date) {
 	for _, closure := range closures {
 		isOpen := func(s calendar.Sessions) bool { return len(s.Hours) > 0 && s.Days.Has(closure.Date.Weekday()) }
@@ -93,7 +105,9 @@ func daysOff(base *calendar.Data, closures []calendar.Closure) (dates []calendar
 	return slices.Compact(dates)
 }
 
-// isFixedHoliday reports whether the base closes the same day of the same month in each of its last years.
+// isFixedHoliday reports whether a holiday falls on the same day and month every year, unlike a lunar holiday. It
+// assumes so if the calendar is closed on that day and month in each of the last fixedHolidayYears years that it
+// covers.
 func isFixedHoliday(base *calendar.Data, date calendar.Date) bool {
 	_, month, day := date.Civil()
 	for back := range fixedHolidayYears {

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// IsStaffed reports whether a role of a procedure is bound to a unit in which someone has
-// it, or to a unit of another district.
+// IsStaffed reports whether somebody can perform a role of a procedure. The role must be bound to a unit in which an
+// officer has that role. A unit of another district is assumed to be staffed.
 func IsStaffed(org *organisation.View, procedure, role string) bool {
 	return slices.ContainsFunc(org.BoundUnits(procedure, role), func(unit string) bool {
 		isForeign := strings.Contains(unit, ":") // as in "district:unit"
@@ -21,7 +21,8 @@ func IsStaffed(org *organisation.View, procedure, role string) bool {
 	})
 }
 
-// vacantRole returns the first owner role of a procedure that nobody has in an organisation, or "".
+// vacantRole checks that a district has staff for every step of a procedure. It returns the first role that is
+// responsible for a step but has no officer. It returns "" if every step is staffed.
 func vacantRole(org *organisation.View, m *procedure.Machine) string {
 	for _, s := range m.States {
 		if s.Owner != "" && !IsStaffed(org, m.Name, s.Owner) {
@@ -31,8 +32,11 @@ func vacantRole(org *organisation.View, m *procedure.Machine) string {
 	return ""
 }
 
-// currentUnit returns the current name of a unit in a binding of district. A unit of a district that was continued
-// belongs to the continuing district.
+// currentUnit updates a reference to another district's unit, written "district:unit", after districts have been
+// merged. The district parameter is the district that makes the reference.
+//
+// For example, if "east" was merged into "city", "east:land" becomes "city:land", or just "land" if city itself makes
+// the reference. Other references are returned unchanged.
 func (o *organisations) currentUnit(unit, district string) string {
 	for {
 		owner, id, isForeign := strings.Cut(unit, ":")
@@ -44,7 +48,7 @@ func (o *organisations) currentUnit(unit, district string) string {
 			return unit
 		}
 
-		// Follow one merger. The continuing district may have been continued in turn.
+		// Follow one merger. The new district may have been merged in turn.
 		unit = org.CurrentUnit(id)
 		if org.ContinuedBy() != district {
 			unit = org.ContinuedBy() + ":" + unit
@@ -52,7 +56,9 @@ func (o *organisations) currentUnit(unit, district string) string {
 	}
 }
 
-// currentUnits applies currentUnit to a binding, and drops duplicates.
+// currentUnits applies currentUnit to each element of units, and returns the results without duplicates. This updates
+// references to units whose districts have been merged into another. The district parameter is the district that makes
+// the references.
 func (o *organisations) currentUnits(units []string, district string) []string {
 	var list []string
 	for _, unit := range units {
@@ -64,7 +70,9 @@ func (o *organisations) currentUnits(units []string, district string) []string {
 	return list
 }
 
-// updateBindings replaces the units of other districts in a file's bindings with their current names.
+// updateBindings updates a district file after other districts have merged. The file may assign (bind) a role to
+// another district's unit. If that district has since been merged, updateBindings replaces the unit with the unit that
+// now does its work.
 func (o *organisations) updateBindings(file *organisation.File) {
 	update := func(bindings []organisation.Binding) {
 		for i := range bindings {
@@ -78,8 +86,13 @@ func (o *organisations) updateBindings(file *organisation.File) {
 	}
 }
 
-// redirectOthers rebinds the other districts that bind a role to a unit of a district that the file continues, so that
-// their bindings name the file's district. Their own files may go on naming the old district.
+// redirectOthers updates the configuration of other districts when a district file records a merger.
+//
+// A district may assign (bind) a role to another district's unit. If the merger absorbs that unit's district,
+// redirectOthers binds the role to the unit's successor instead. It appends the change to the configuration log of the
+// district that made the binding, so that district need not edit its file.
+//
+// The by parameter is recorded as the author of the change.
 func (o *organisations) redirectOthers(file *organisation.File, by string) error {
 	if len(file.Continues) == 0 {
 		return nil
@@ -89,16 +102,16 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 		return err
 	}
 
-	// In another district's register, a plain id would name one of that district's own officers. The operator belongs
-	// to no district, and an author of the form "district:id" has one already.
+	// Qualify the author's id, because in another district's configuration log a plain id would mean one of that
+	// district's officers. The operator belongs to no district, and "district:id" is already qualified.
 	if by != configlog.CommandLine && !strings.Contains(by, ":") {
 		by = file.District + ":" + by
 	}
 
 	for _, other := range lineages {
 		isBound := func(continued string) bool { return slices.Contains(other.Bound, continued) }
-		// The bindings of the file's own district come from the file. For the others, the metadata shows whether
-		// their register has to be read at all.
+		// The file itself supplies its own district's bindings. For another district, check the metadata first, to
+		// avoid reading its configuration log.
 		if other.District == file.District || !slices.ContainsFunc(file.Continues, isBound) {
 			continue
 		}
@@ -108,7 +121,7 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 			if err != nil {
 				return nil, err
 			}
-			if len(changes) == 0 { // the register is fresher than the metadata, and may have been rebound since
+			if len(changes) == 0 { // the configuration log is newer than the metadata, and may already be updated
 				return nil, nil
 			}
 
@@ -118,10 +131,14 @@ func (o *organisations) redirectOthers(file *organisation.File, by string) error
 			return err
 		}
 	}
-	return errmap.Wrap(o.err) // set if a register could not be read while the current names of units were looked up
+	return errmap.Wrap(o.err) // set if a configuration log could not be read while looking up the units' current names
 }
 
-// redirectedBindings returns new facts for those bindings of a district that name units of the continued districts.
+// redirectedBindings returns the changes that a district's configuration needs after other districts have been merged.
+// A binding assigns a role to units, which may be in other districts. If a binding names a unit of an absorbed
+// district, the result has a new binding with the unit's current name.
+//
+// The facts parameter is the district's current configuration, and continued lists the absorbed districts.
 func (o *organisations) redirectedBindings(
 	facts []organisation.Fact, district string, continued []string,
 ) (changes []organisation.Fact, err error) {

@@ -16,8 +16,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// standardCalendar returns a district's calendar under an adoption, which may be zero, and its description. New hours
-// apply from the start of the adoption, however late it is recorded.
+// standardCalendar returns the calendar that a district gets by adopting (switching to) a shared base calendar. The
+// state parameter is the district's configuration. The district's own hours and closures are applied on top of the
+// base, and the second result records how the calendar was built. If the adoption has no calendar, the district's
+// current calendar is returned.
+//
+// New office hours apply from the first day that had not begun at adoption.From, even if they are recorded later.
 func standardCalendar(state *configlog.State, adoption configlog.Adoption) (*calendar.Calendar, keptOverrides, error) {
 	kept, err := overridesOf(state)
 	if err != nil {
@@ -35,15 +39,20 @@ func standardCalendar(state *configlog.State, adoption configlog.Adoption) (*cal
 	return cal, kept, err
 }
 
-// asBase returns a province's calendar as the base of a member's.
+// asBase converts a province's calendar into a base calendar, to which each member district adds its own hours and
+// closures.
 func asBase(standard *calendar.Calendar) *calendar.Data {
 	base := standard.Data()
 	base.Name = BaseCalendarName(base)
 	return &base
 }
 
-// copiedCalendar returns a member's calendar on that of its province, and its description. It gets the province's
-// changes of hours with their dates or, if it has hours of its own, the changes of the working days.
+// copiedCalendar derives a district's calendar from that of its province. The member parameter is the district's
+// configuration, and standard is the province's calendar. The district's own hours and closures are applied on top. The
+// second result records the base calendar and these overrides.
+//
+// If the province changes its office hours, the district's hours change from the same date. A district that sets its
+// own hours keeps them, and follows only changes to which weekdays are worked.
 func copiedCalendar(member *configlog.State, standard *calendar.Calendar) (*calendar.Calendar, keptOverrides, error) {
 	old, err := overridesOf(member)
 	if err != nil {
@@ -70,7 +79,8 @@ func copiedCalendar(member *configlog.State, standard *calendar.Calendar) (*cale
 	return cal, kept, err
 }
 
-// withOwnHours lays a member's own hours, if it has any, over the present and the earlier hours of its province.
+// withOwnHours returns a province's calendar with a member district's own office hours applied. It applies them to the
+// current weekly hours, and also to those of each earlier period. If own is empty, base is returned unchanged.
 func withOwnHours(base calendar.Data, own []calendar.Sessions) (calendar.Data, error) {
 	if len(own) == 0 {
 		return base, nil
@@ -82,7 +92,7 @@ func withOwnHours(base calendar.Data, own []calendar.Sessions) (calendar.Data, e
 		periods = append(periods, &base.Earlier[i].Sessions)
 	}
 
-	week := base // without what may not fit the hours of another period
+	week := base // a scratch copy, without the settings that may conflict with an earlier period's hours
 	week.Earlier = nil
 	week.Counter = nil
 	week.Worked = nil
@@ -97,9 +107,11 @@ func withOwnHours(base calendar.Data, own []calendar.Sessions) (calendar.Data, e
 	return base, nil
 }
 
-// hoursChange returns the change by which the office hours of a calendar apply from the first day that has not begun
-// when it takes effect. That is on, the date for which it is scheduled, even if it is recorded some time after
-// midnight. If on is 0, the calendar takes effect now.
+// hoursChange returns the first day on which a calendar's new office hours apply. For an immediate change, that is the
+// first day that has not begun yet. For example, a change at 10:00 on Monday applies from Tuesday.
+//
+// For a change that was scheduled in advance, pass its date as the second argument, which is otherwise 0. The hours
+// then apply from that date, even if the change is recorded after that day has begun.
 func hoursChange(cal *calendar.Calendar, on calendar.Date, now time.Time) configlog.HoursChange {
 	if on != 0 {
 		return configlog.HoursChange{From: on}
@@ -107,8 +119,12 @@ func hoursChange(cal *calendar.Calendar, on calendar.Date, now time.Time) config
 	return configlog.HoursChange{From: cal.DateOf(now.Add(-calendar.Tick)) + 1} // at midnight, the new day has not begun
 }
 
-// keepEarlierHours returns a calendar as a register is to record it: with the hours that the register gives the days
-// before the change. Each register of a lineage has a past of its own. The error is ErrInvalid.
+// keepEarlierHours returns cal with a district's past office hours preserved, so that new hours do not alter the
+// working time that has already elapsed. Days before change.From keep the hours that are recorded in the district's
+// configuration (state).
+//
+// Districts that have been merged each have their own past hours, so call it for each of them. Any error is an
+// ErrInvalid.
 func keepEarlierHours(
 	state *configlog.State, cal *calendar.Calendar, change configlog.HoursChange,
 ) (*calendar.Calendar, error) {
@@ -119,8 +135,12 @@ func keepEarlierHours(
 	return dated, nil
 }
 
-// calendarFor returns the calendar that the file puts in force in a register, if it is recorded now, and its
-// description.
+// calendarFor returns the calendar that a district gets if the district file f is loaded now. The second result records
+// the base calendar and overrides from which it was built. Days before the change keep their earlier office hours. The
+// file may state the date of the change in SessionsFrom.
+//
+// The state parameter is the configuration of the district to update. That is the file's own district, or a district
+// that is merged into it.
 func (f *checkedFile) calendarFor(state *configlog.State, now time.Time) (*calendar.Calendar, keptOverrides, error) {
 	cal, kept, err := f.withOwnPast(state, now)
 	if err != nil {
@@ -135,34 +155,40 @@ func (f *checkedFile) calendarFor(state *configlog.State, now time.Time) (*calen
 	return cal, kept, err
 }
 
-// BaseCalendarName returns the name of the calendar on which a district's calendar is based.
+// BaseCalendarName returns the name of the shared calendar on which a district's calendar is based. A calendar with a
+// district's own changes is named after its base, followed by "+" and a suffix, so the result is the part before any
+// "+".
 func BaseCalendarName(d calendar.Data) string {
 	name, _, _ := strings.Cut(d.Name, "+")
 	return name
 }
 
-// CalendarEdition returns "name@edition" for a base calendar, or for the base of a district's calendar.
+// CalendarEdition returns "name@edition" for a shared base calendar. Given a district's calendar, it returns that of
+// its base.
 func CalendarEdition(d calendar.Data) string { return BaseCalendarName(d) + "@" + d.Edition }
 
-// keptOverrides is how a district's file described its calendar: as a base calendar and overrides of the district's
-// own hours and closures. The register holds it as JSON.
+// keptOverrides records how a district's calendar was built: from a shared base calendar, plus the district's own hours
+// and closures. It is stored as JSON in the configuration log, so that the same overrides can be applied to a new base.
 type keptOverrides struct {
-	// Version is the version of the resulting calendar, without the hours of earlier days.
+	// Version is the version of the resulting calendar, before the office hours of earlier days are added.
 	Version string `json:"version"`
-	// Name is the name of the base calendar. Base is nil if that calendar was adopted, or comes from Config.Calendars.
-	// In a member, it is the calendar of the province.
+	// Name is the name of the base calendar, and Base is its content. The content is stored only if the calendar came
+	// with a district file, or from the district's province. Otherwise Base is nil.
 	Name      string             `json:"name"`
 	Base      *calendar.Data     `json:"base,omitempty"`
 	Overrides calendar.Overrides `json:"overlay"`
 }
 
-// overridesOf returns the description of the latest calendar in a register.
+// overridesOf returns the base calendar and overrides from which a district's latest calendar was built, as recorded in
+// its configuration log.
 func overridesOf(s *configlog.State) (kept keptOverrides, err error) {
 	err = json.Unmarshal([]byte(s.LatestOverrides()), &kept)
 	return kept, errmap.Unreadable(err)
 }
 
-// counterWarnings tells the author of a file that the counter hours of its calendar are not working time.
+// counterWarnings returns a warning if a district file gives opening hours for a weekly day off, such as Saturday
+// morning. Applicants see these hours, but they do not count towards time limits, which the file's author may not
+// expect.
 func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Diagnostics {
 	var days calendar.Weekdays
 	for _, session := range cal.Data().Counter {
@@ -178,13 +204,12 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Di
 	return source.Diagnostics{file.Warning("sessions", note)}
 }
 
-// loadCalendar returns the calendar of a district file, and its description. The base calendar is the first of
-// these that exists:
+// loadCalendar returns the calendar that a district file defines, by applying the file's own hours and closures to a
+// base calendar. The second result records the base and these overrides.
 //
-//   - adopted, which may be nil;
-//   - the calendar beside the file;
-//   - the district's current base calendar, if it has that name and was beside an earlier file;
-//   - the calendar from Config.Calendars.
+// A base calendar may have been put in force (adopted) for the district separately from its file. The adopted parameter
+// is then that calendar, and takes precedence. If it is nil, the base is the calendar that the file names; see
+// findBaseCalendar. The local function reads the files that came with the district file.
 func (svc *Service) loadCalendar(
 	file *organisation.File, local source.Lookup, adopted *calendar.Data,
 ) (*calendar.Calendar, keptOverrides, error) {
@@ -202,14 +227,17 @@ func (svc *Service) loadCalendar(
 	}
 
 	kept := keptOverrides{Version: cal.Version(), Name: file.Calendar, Overrides: file.Overrides()}
-	if isOwn { // a later file may come without the calendar beside it
+	if isOwn { // store the content, because a later district file may come without the calendar file
 		kept.Base = new(base.Data())
 	}
 	return cal, kept, nil
 }
 
-// baseCalendar returns the calendar to which a file adds its own hours and closures: that of its province, or else
-// adopted, or else the one that the file names.
+// baseCalendar returns the calendar to which a district file adds its own hours and closures. A district that follows
+// its province's configuration uses the province's calendar.
+//
+// Any other district uses the adopted parameter, a calendar that was put in force separately from the file. If that is
+// nil, it uses the calendar that the file names. The local function reads the files that came with the district file.
 func (svc *Service) baseCalendar(
 	file *checkedFile, local source.Lookup, adopted *calendar.Data,
 ) (*calendar.Data, error) {
@@ -227,15 +255,17 @@ func (svc *Service) baseCalendar(
 	return new(named.Data()), nil
 }
 
-// findBaseCalendar returns the base calendar that a district file names. isOwn reports that the calendar is beside
-// this file or was beside an earlier one, and so does not come from Config.Calendars.
+// findBaseCalendar returns the shared calendar that a district file names as its base. It looks first among the files
+// that came with the district file, which the local function reads. It then tries a calendar that came with an earlier
+// file, and finally Config.Calendars.
+//
+// The isOwn result is true unless the calendar comes from Config.Calendars.
 func (svc *Service) findBaseCalendar(
 	file *organisation.File, local source.Lookup,
 ) (base *calendar.Calendar, isOwn bool, err error) {
 	var earlier keptOverrides
-	// A new district has no register, and so no earlier calendar. checkFile has already read any other into the cache.
-	// A district's first file records a calendar, so the second test is a precaution: without a calendar, overridesOf
-	// would have nothing to decode.
+	// Find out which base calendar the district has used so far. A new district has none. For any other district,
+	// checkFile has already cached the configuration log.
 	if state := svc.Node.ConfigLogs.Cached(file.District); state != nil && state.LatestCalendar() != nil {
 		earlier, err = overridesOf(state)
 		if err != nil {
@@ -262,8 +292,9 @@ func (svc *Service) findBaseCalendar(
 	return base, isBeside || wasBeside, nil
 }
 
-// calendarBeside returns the text of the calendar of that name among the files beside a district file. A file that
-// cannot be read, or is no calendar, counts as not found. local may be nil.
+// calendarBeside returns the text of the named calendar file, if it was supplied together with a district file. The
+// local function reads the supplied files, and may be nil. A file that cannot be read, or is not a calendar, counts as
+// not found.
 func calendarBeside(name string, local source.Lookup) (text []byte, found bool) {
 	if local == nil {
 		return nil, false
@@ -275,7 +306,8 @@ func calendarBeside(name string, local source.Lookup) (text []byte, found bool) 
 	return text, source.KindOf(text) == source.KindCalendar
 }
 
-// withOverrides returns an adopted base calendar with a district's overrides, and the description of the result.
+// withOverrides applies a district's own hours and closures to a base calendar, and returns the resulting calendar. The
+// second result records the overrides and the base's name, for storing in the configuration log.
 func withOverrides(base *calendar.Data, o calendar.Overrides) (*calendar.Calendar, keptOverrides, error) {
 	cal, err := calendar.New(*base)
 	if err != nil {
@@ -288,8 +320,13 @@ func withOverrides(base *calendar.Data, o calendar.Overrides) (*calendar.Calenda
 	return cal, keptOverrides{Version: cal.Version(), Name: base.Name, Overrides: o}, nil
 }
 
-// overruledCalendar warns if a file names another calendar than the adopted one, which may be nil, or has beside it a
-// calendar with other content and the same or a later edition.
+// overruledCalendar warns the author of a district file that the calendar in the file will be ignored. That happens if
+// a calendar was put in force (adopted) for the district separately, because an adoption takes precedence over the
+// file.
+//
+// It warns if the file names a different calendar, or comes with a modified copy that is not an older edition. The base
+// parameter is the adopted calendar, or nil if there is none. The local function reads the files that came with the
+// district file.
 func overruledCalendar(file source.DistrictFile, local source.Lookup, base *calendar.Data) (warnings source.Diagnostics) {
 	if base == nil {
 		return nil
@@ -297,11 +334,10 @@ func overruledCalendar(file source.DistrictFile, local source.Lookup, base *cale
 
 	var beside *calendar.Calendar
 	if text, found := calendarBeside(file.Calendar, local); found {
-		beside, _ = source.Calendar(file.Calendar, text) // it is not going to be used, so its faults do not matter
+		beside, _ = source.Calendar(file.Calendar, text) // this calendar will not be used, so its errors do not matter
 	}
 
-	// The author is warned if they may expect their calendar to apply. An earlier edition beside the file is merely
-	// what the adoption has replaced.
+	// An earlier edition needs no warning, because it is just what the adoption has replaced.
 	namesAnother := file.Calendar != base.Name
 	bringsUpdate := beside != nil && beside.Data().Edition >= base.Edition && beside.JSON() != jsonOf(base)
 	if namesAnother || bringsUpdate {

@@ -10,9 +10,15 @@ import (
 	"github.com/motcua/motcua/engine/internal/configlog"
 )
 
-// withOwnPast returns the file's calendar for one register of its lineage, and its description. A continued district
-// keeps the days on which it had differed from its successor by the time of the merger, so that its cases neither lose
-// their storm nor gain that of another district.
+// withOwnPast adapts a district file's calendar for a district that is merged into the file's district. The merged
+// district uses the new calendar from the merger on, but keeps its own earlier closures and worked days. For example, a
+// day on which a storm closed only that district stays closed, so that its cases' due dates do not move.
+//
+// The dates to keep are determined once, at the merger, and are saved in Overrides.Fixed for later loads. The second
+// result holds them, and records how the calendar was built.
+//
+// The state parameter is the merged district's configuration log. If it is the log of the file's own district,
+// f.calendar is returned unchanged.
 func (f *checkedFile) withOwnPast(state *configlog.State, now time.Time) (*calendar.Calendar, keptOverrides, error) {
 	if state.District == f.District {
 		return f.calendar, f.overrides, nil
@@ -45,13 +51,16 @@ func (f *checkedFile) withOwnPast(state *configlog.State, now time.Time) (*calen
 	kept.Overrides.Closures = withOwn(kept.Overrides.Closures, own.Data().Closures, isOwnClosure)
 	kept.Overrides.Worked = withOwn(kept.Overrides.Worked, own.Data().Worked, isOwnWorked)
 	kept.Version = cal.Version()
-	if f.opts.KeepsRules { // the calendar then has the hours of earlier days, which that version leaves out
+	if f.opts.KeepsRules { // cal.Version() then includes past office hours, but kept.Version must not
 		kept.Version = recorded.Version
 	}
 	return cal, kept, nil
 }
 
-// withOwn returns the days of own that satisfy isOwn, after the days of shared that do not.
+// withOwn lets a merged district keep some of its own closures or worked days when it takes on its successor's
+// calendar. The shared parameter lists the successor's days, and the own parameter lists the merged district's days.
+// The isOwn function reports whether the merged district's list is the one that counts for a day. The result is a new
+// slice, with the shared days first.
 func withOwn[T any](shared, own []T, isOwn func(T) bool) []T {
 	days := slices.DeleteFunc(slices.Clone(shared), isOwn)
 	for _, day := range own {

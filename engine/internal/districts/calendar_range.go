@@ -13,20 +13,26 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// IsShorter reports whether a calendar lacks days that the current one covers. No time limit can be counted on those
-// days, so cases would lose their due dates.
+// IsShorter reports whether the next calendar starts later or ends earlier than the current calendar. Time limits
+// cannot be counted outside a calendar's date range, so switching to a shorter calendar could leave cases without due
+// dates.
 func IsShorter(next, current calendar.Data) bool {
 	return next.From > current.From || next.To < current.To
 }
 
-// RangeText says why no shorter calendar can replace the current one.
+// RangeText returns the message for refusing a new calendar that does not cover the whole date range of the current
+// calendar.
 func RangeText(current calendar.Data, zone calendar.Zone) i18n.Text {
 	return i18n.T("the calendar must still cover %s to %s, or cases would lose their due dates; extend it, or enter a year's holidays under «closures» in the district's file",
 		zone.FormatDate(current.From), zone.FormatDate(current.To))
 }
 
-// HasCases reports whether any case, even a closed one, counts on a district's calendar: in its lineage or, for a
-// province, in a member. A district that does not answer may be such a member.
+// HasCases reports whether any case, open or closed, depends on a district's calendar. Callers use it to decide whether
+// the calendar's date range may be shortened.
+//
+// The cases of districts that were merged into this district count too. For a province, so do the cases of its member
+// districts, which copy its calendar. If any district is unreachable, the result for a province is true, because the
+// unreachable district might be a member.
 func (svc *Service) HasCases(ctx context.Context, district *configlog.State) (bool, error) {
 	org := district.Timeline.Latest()
 	logs := append([]string{district.District}, org.Continues()...)
@@ -55,13 +61,18 @@ func (svc *Service) HasCases(ctx context.Context, district *configlog.State) (bo
 	return slices.ContainsFunc(heads, func(head store.District) bool { return head.Log > 0 }), errmap.Wrap(err)
 }
 
-// ShorterFollowsText says why a calendar cannot be lengthened before a scheduled one.
+// ShorterFollowsText returns the message for refusing to extend a calendar's date range when a shorter calendar is
+// already scheduled to replace it.
 func ShorterFollowsText(scheduled calendar.Data) i18n.Text {
 	return i18n.T("the shorter calendar «%s» is scheduled to replace this one; withdraw it first",
 		CalendarEdition(scheduled))
 }
 
-// rangeObjection says how a file's calendar would make a district lose days, now or later, or returns the zero Text.
+// rangeObjection returns the reason why a district cannot use the date range of the calendar in a district file, or the
+// zero Text if the range is acceptable. There are two possible reasons:
+//
+//   - The file extends the range, but a calendar that is scheduled for later would shorten it again.
+//   - The file shortens the range, and the district has cases, which could lose their due dates.
 func (o *organisations) rangeObjection(file *checkedFile, district *configlog.State) (i18n.Text, error) {
 	next := file.calendar.Data()
 	current := district.LatestCalendar().Data()
@@ -84,8 +95,12 @@ func (o *organisations) rangeObjection(file *checkedFile, district *configlog.St
 	return RangeText(current, district.Zone()), nil
 }
 
-// checkRange refuses a file whose calendar is shorter than one on which cases of its lineage count, or adds days that a
-// scheduled calendar would take away again. A file that yields keeps the base calendar in force.
+// checkRange returns an error if a district file changes the calendar's date range in a way that could leave cases
+// without due dates; see rangeObjection. It checks the file's district and every district merged into it.
+//
+// Nobody can correct a file that is loaded at server start or on a scheduled date. checkRange then adds a warning
+// instead, and changes the file to keep the district's current base calendar. That is not possible for a member of a
+// province, so its file is always refused.
 func (o *organisations) checkRange(file *checkedFile) error {
 	for _, district := range append([]string{file.District}, o.allContinued(file.File)...) {
 		state := o.configLog(district)
@@ -100,13 +115,15 @@ func (o *organisations) checkRange(file *checkedFile) error {
 			continue
 		}
 
-		if file.standard != nil { // a member has no choice of calendar
+		if file.standard != nil { // the district must use its province's calendar, so it cannot keep its own
 			return file.refusal("province", why)
 		}
 		if err := file.conflict("calendar", why); err != nil {
 			return err
 		}
-		if err := o.keepDays(file, new(state.LatestCalendar().Data())); err != nil { // this range is longer
+		// The kept calendar has a different range, so restore any omitted days that were outside the range of the
+		// file's calendar.
+		if err := o.keepDays(file, new(state.LatestCalendar().Data())); err != nil {
 			return err
 		}
 		if err := o.service.keepBaseCalendar(file, state); err != nil {
@@ -116,8 +133,11 @@ func (o *organisations) checkRange(file *checkedFile) error {
 	return errmap.Wrap(o.err)
 }
 
-// keepBaseCalendar lays a file's own hours and days off over the base calendar of a register. If that base is no longer
-// available, or they do not fit it, the whole calendar stays as it is.
+// keepBaseCalendar is the fallback for a district file whose base calendar (the shared calendar that it names) cannot
+// be applied. It sets file.calendar to the district's current base calendar, combined with the file's own office hours
+// and days off.
+//
+// If that combination cannot be built, the district's whole calendar stays unchanged, and a warning is added to file.
 func (svc *Service) keepBaseCalendar(file *checkedFile, state *configlog.State) (err error) {
 	file.calendar = state.LatestCalendar()
 	file.overrides, err = overridesOf(state)
@@ -136,7 +156,12 @@ func (svc *Service) keepBaseCalendar(file *checkedFile, state *configlog.State) 
 	return nil
 }
 
-// onBaseInForce returns the base calendar of a register with other overrides, or nil if it cannot be built.
+// onBaseInForce applies new overrides (a district's own office hours and days off) to the shared base calendar that the
+// district uses now. It is needed when the rest of a district file is applied, but the file's base calendar is not. The
+// configuration log does not always store the base calendar, so it is looked up by the given name.
+//
+// It returns nil if the lookup does not find the same edition and date range, or if the overrides are invalid for that
+// calendar.
 func (svc *Service) onBaseInForce(state *configlog.State, name string, overrides calendar.Overrides) *calendar.Calendar {
 	base, _, err := svc.findBaseCalendar(&organisation.File{District: state.District, Calendar: name}, nil)
 	if err != nil {

@@ -9,29 +9,37 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// checkCentralKeys returns ErrDenied if a file changes a key that only a central administrator or the operator may
-// change, and its author is neither. Such a key gives a district something that it must not take for itself.
+// checkCentralKeys stops a local administrator from giving their own district extra privileges through these keys of a
+// district file:
+//
+//   - "wards", which makes the district a province;
+//   - "province", which decides whose requests the district accepts;
+//   - "classes", which can give the district longer time limits.
+//
+// It returns ErrDenied if the file adds or removes "wards". Unless the district is a member of a province, it also
+// refuses a change to the other two keys. The operator and administrators of all districts are not restricted.
 func (o *organisations) checkCentralKeys(file *checkedFile) error {
-	// A scheduled file was checked when it was scheduled, and only the changes that it made then are applied.
+	// A scheduled file passed this check when it was scheduled, and only the changes that it made then are applied.
 	if !file.opts.IsAlone || file.opts.plannedFor != 0 {
 		return nil
 	}
 
-	// The administrator of a province can create districts, so no district makes itself one.
+	// A province's administrator can create districts, so a district must not turn itself into a province.
 	wasProvince := file.before != nil && file.before.Wards() != nil
 	if isProvince := file.Wards != nil; isProvince != wasProvince {
 		return errCentralKey("wards")
 	}
 
-	// A province decides who its members are, and their classes; see checkMemberRights.
+	// For a member of a province, the province's administrator decides the other two keys. checkMemberRights enforces
+	// that.
 	isLeaving := file.Province == "" && file.before != nil && file.before.Membership() != nil
 	if file.Membership != nil || isLeaving {
 		return nil
 	}
 
-	// A merger gives the file's keys to the districts that it continues, so it must not change theirs either.
+	// A merger also applies the file to the merged districts, so it must not change their keys either.
 	for _, district := range append([]string{file.District}, file.Continues...) {
-		before := cmp.Or(o.find(district), new(organisation.View)) // a new district has had no key set
+		before := cmp.Or(o.find(district), new(organisation.View)) // a new district starts with both keys empty
 		if o.err != nil {
 			return errmap.Wrap(o.err)
 		}
@@ -42,10 +50,12 @@ func (o *organisations) checkCentralKeys(file *checkedFile) error {
 	return nil
 }
 
-// checkKeepsCentralKeys returns ErrDenied if a file has another province or other classes than an organisation.
+// checkKeepsCentralKeys returns ErrDenied if a district file changes the district's province or its classes (categories
+// such as "remote"). It is called when the file's author is only a local administrator, who may not change either. The
+// before parameter is the district's current organisation.
 func checkKeepsCentralKeys(file *organisation.File, before *organisation.View) error {
 	switch {
-	case file.Province != before.Province(): // the districts of a province consent to each other's requests
+	case file.Province != before.Province(): // districts of one province accept each other's requests
 		return errCentralKey("province")
 	case !slices.Equal(slices.Compact(slices.Sorted(slices.Values(file.Classes))), before.Classes()):
 		return errCentralKey("classes") // a class may have longer time limits
@@ -54,8 +64,11 @@ func checkKeepsCentralKeys(file *organisation.File, before *organisation.View) e
 	}
 }
 
-// errCentralKey returns the error for a change to a key that the author of the file may not make.
-// The key is not in quotation marks, because the HTTP API hides whatever a message quotes from the caller's input.
+// errCentralKey returns the error for a district file in which a local administrator changes a key that they may not
+// change.
+//
+// Unlike most messages, this one does not put the key in quotation marks. The HTTP API hides quoted text that also
+// occurs in the request, and would hide the key.
 func errCentralKey(key string) error {
 	return errs.New(errs.ErrDenied,
 		"only an administrator of all districts or the operator can set or change the key %s in a district file", key).

@@ -11,24 +11,29 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Now returns the time at which a command would be decided, in UTC and truncated to microseconds. It comes from the
-// system clock, from the store's clock if the store is on another machine, or from the store's virtual clock. While the
-// clock is untrusted, it is the last trusted time; see [Service.UntrustedClock]. It returns ErrUnavailable if the
-// clocks of this machine and the store differ by more than the node's Skew.
+// Now returns the engine's current time, in UTC and truncated to microseconds. It comes from the database server's
+// clock if the store has one, and otherwise from the system clock. Tests and simulations use a virtual clock instead.
+//
+// If the system clock appears to be wrong, Now returns the last trusted time plus the time measured since; see
+// [Service.UntrustedClock]. It returns ErrUnavailable if this machine's clock and the database server's clock differ by
+// more than the configured tolerance, Node.Skew.
 func (svc *Service) Now(ctx context.Context) (time.Time, error) {
 	now, err := svc.Node.Clock.Trusted(ctx)
 	return now, errmap.Wrap(err)
 }
 
-// UntrustedClock returns nil unless the engine has stopped trusting the system clock. That happens
+// UntrustedClock reports whether the engine has stopped trusting the system clock. It returns the clock's reading and
+// the last trusted time, or nil if the clock is trusted. The engine stops trusting the clock if:
 //
-//   - if the clock and the elapsed time drift five minutes apart while the engine runs;
-//   - if, at start, the clock is five minutes behind the last time at which the store was in use, or more than ten
-//     working days ahead of that time.
+//   - the clock jumps by five minutes or more while the engine runs; or
+//   - at startup, the clock is five minutes behind the time at which the store was last used, or more than ten working
+//     days ahead of that time.
 //
-// Meanwhile no timer fires, nothing can be changed, and queries answer as of the last trusted time. That
-// ends when the clock is corrected, or when an administrator confirms the time. The engine always trusts a virtual
-// clock, a clock that agrees with a database server on another machine, and any clock if the node's Skew is negative.
+// Until the clock is corrected or an administrator confirms the time, no timer fires and changes are refused. Queries
+// use an estimate that is based on the last trusted time.
+//
+// A virtual (simulated) clock is always trusted. So is a clock that agrees with a database server on another machine. A
+// negative Skew in the node's configuration turns the check off.
 func (svc *Service) UntrustedClock(ctx context.Context) (*view.UntrustedClock, error) {
 	if svc.IsVirtual {
 		return nil, nil
@@ -41,7 +46,8 @@ func (svc *Service) UntrustedClock(ctx context.Context) (*view.UntrustedClock, e
 	return nil, errmap.Wrap(err)
 }
 
-// CheckClock returns ErrUnavailable if the clock cannot be used for a change, as when it is untrusted.
+// CheckClock returns ErrUnavailable if changes must be refused because the current time is uncertain, for example after
+// the system clock has jumped. See [Service.UntrustedClock].
 func (svc *Service) CheckClock(ctx context.Context) error {
 	if svc.IsVirtual {
 		return nil
@@ -50,12 +56,13 @@ func (svc *Service) CheckClock(ctx context.Context) error {
 	return errmap.Wrap(err)
 }
 
-// VirtualEpoch is the time of the records that are made before a virtual clock has started, so that they are in
-// force for everything that follows. It must not be changed.
+// VirtualEpoch is the timestamp of configuration records that are written before a virtual (simulated) clock has been
+// started. It is early enough that those records are in force for everything that follows. It must not be modified.
 var VirtualEpoch = time.Unix(0, 0).UTC()
 
-// advancePast moves a virtual clock just past the time of a change, because a change is in force only after its
-// time. A real clock cannot be moved, so the time is noted for [Service.QueryTime].
+// advancePast makes a configuration change with the given timestamp visible to the next command or query. A change is
+// in force only after its timestamp, so a virtual clock is advanced to one microsecond later. A real clock cannot be
+// advanced, so the timestamp is saved for [Service.QueryTime] instead.
 func (svc *Service) advancePast(ctx context.Context, at time.Time) error {
 	if !svc.IsVirtual {
 		svc.lastChange.Store(at.UnixMicro())
@@ -64,8 +71,9 @@ func (svc *Service) advancePast(ctx context.Context, at time.Time) error {
 	return errmap.Wrap(svc.Store.Advance(ctx, at.Add(calendar.Tick)))
 }
 
-// QueryTime is [Service.Now] for a query. A command at the very time of a change to a register is dated one tick
-// later. If the clock has not moved since this engine made such a change, the query must look that far too.
+// QueryTime returns the time as of which a query should read the store. That is the current time, or one microsecond
+// later if this engine has changed a configuration in the current microsecond. A change is in force only after its
+// timestamp, so the query would otherwise miss it.
 func (svc *Service) QueryTime(ctx context.Context) (time.Time, error) {
 	now, err := svc.Node.Clock.QueryTime(ctx)
 	if !svc.IsVirtual && now.UnixMicro() == svc.lastChange.Load() {

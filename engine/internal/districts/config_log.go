@@ -17,9 +17,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ConfigLog returns the current register of a district for a query. It uses the cache of
-// [directory.WithConfigLogCache] if ctx has one, so a change must not rest on the result. An unknown district is an
-// ErrNotFound.
+// ConfigLog returns the current state of a district's configuration log (the history of its staff, calendar and
+// procedure versions). It returns ErrNotFound for an unknown district.
+//
+// The result may come from a short-lived cache; see [directory.WithConfigLogCache]. Use it for queries, but do not base
+// a change on it.
 func (svc *Service) ConfigLog(ctx context.Context, district string) (*configlog.State, error) {
 	state, err := svc.Node.ConfigLogs.Recent(ctx, district)
 	if err != nil {
@@ -28,11 +30,15 @@ func (svc *Service) ConfigLog(ctx context.Context, district string) (*configlog.
 	return state, nil
 }
 
-// AppendToConfigLog appends records to a district's register, and creates the district if it is new. changes builds
-// the records from the current register and the time that they must have, and may return none.
+// AppendToConfigLog appends records to a district's configuration log, and creates the district if it is new. The
+// changes function receives the log's current state and the timestamp to use, and returns the records to append, if
+// any.
 //
-// If somebody else changes the register first, changes is called again. After [concurrent.Retries] such repetitions,
-// the error is ErrConflict. A virtual clock is advanced past the change.
+// If another writer appends first, the changes function is called again with the new state. After [concurrent.Retries]
+// retries, AppendToConfigLog returns ErrConflict.
+//
+// A record is in force only after its timestamp, so a virtual (simulated) clock is advanced to just after the new
+// records.
 func (svc *Service) AppendToConfigLog(
 	ctx context.Context, district string, changes func(*configlog.State, time.Time) ([]configlog.Record, error),
 ) (configLogUpdate, error) {
@@ -46,8 +52,10 @@ func (svc *Service) AppendToConfigLog(
 	return svc.AppendAt(ctx, district, now, changes)
 }
 
-// AppendAt is [Service.AppendToConfigLog] at a given time, or as soon after it as the store allows. Once the records
-// are stored it tells the plugins, so it can return an error although the register has changed.
+// AppendAt is like [Service.AppendToConfigLog], but takes the records' timestamp from the now parameter. It uses a
+// later time if the log or the store requires that.
+//
+// Plugins are notified after the records are stored, so an error does not always mean that the log is unchanged.
 func (svc *Service) AppendAt(
 	ctx context.Context, district string, now time.Time,
 	changes func(*configlog.State, time.Time) ([]configlog.Record, error),
@@ -68,7 +76,7 @@ func (svc *Service) AppendAt(
 		}
 
 		next, err := svc.Node.ConfigLogs.Append(ctx, state, records)
-		// The store takes no record that is dated too far back, and says which time it would accept.
+		// The store rejects a record that is dated too far back. Retry with the earliest time that it accepts.
 		if past, isTooEarly := errors.AsType[*store.PastError](err); isTooEarly {
 			now = past.NotBefore
 			continue
@@ -80,7 +88,7 @@ func (svc *Service) AppendAt(
 			return configLogUpdate{}, errmap.Wrap(err)
 		}
 
-		// The records are stored, so the plugins are told even if the clock cannot be advanced.
+		// The records are already stored, so notify the plugins even if the clock cannot be advanced.
 		clockErr := svc.advancePast(ctx, next.ChangedAt)
 		hookErr := svc.config.Hooks.Appended(ctx, state, next, records[0].By)
 		if err := errors.Join(clockErr, hookErr); err != nil {
@@ -93,9 +101,11 @@ func (svc *Service) AppendAt(
 		WithHint("try again")
 }
 
-// AppendEvidence appends records that document an event, such as an issued token, but do not change the
-// organisation. build makes them from the district's current register, and may be called more than once. by is
-// their author.
+// AppendEvidence appends audit records to a district's configuration log. Such records note an event, such as the issue
+// of a token, without changing the district's organisation.
+//
+// The build function creates the records from the log's current state. It is called again if another writer appends
+// first. The by parameter is recorded as the author.
 func (svc *Service) AppendEvidence(
 	ctx context.Context, district, by string, build func(*configlog.State) ([]configlog.Record, error),
 ) error {
@@ -109,10 +119,11 @@ func (svc *Service) AppendEvidence(
 	return err
 }
 
-// Trees returns the hash trees over a district's log and register as they are now, and whether the store is
-// an audit copy. An unknown district is an ErrNotFound.
+// Trees returns the current Merkle trees of a district's two logs: the log of case entries and the configuration log.
+// Auditors' checkpoints and proofs are built from these trees. isAuditCopy is true if the store is a read-only copy
+// made for auditors. Trees returns ErrNotFound for an unknown district.
 func (svc *Service) Trees(ctx context.Context, district string) (trees *logtree.Trees, isAuditCopy bool, err error) {
-	if store.CheckItems(district, nil) != nil { // no store could hold the name
+	if store.CheckItems(district, nil) != nil { // not a valid district name in any store
 		return nil, false, errmap.NoDistrict(district)
 	}
 	found, err := svc.Store.Districts(ctx, district)
@@ -134,21 +145,23 @@ func (svc *Service) Trees(ctx context.Context, district string) (trees *logtree.
 	return trees, info.ForAudit, nil
 }
 
-// ConfigLogChanges returns every change in a district's register, in order.
+// ConfigLogChanges returns the full history of a district's configuration, oldest change first.
 func (svc *Service) ConfigLogChanges(ctx context.Context, district string) ([]configlog.Change, error) {
 	records, err := svc.Node.ConfigLogs.Records(ctx, district, 0)
 	return configlog.Changes(records), errmap.Wrap(err)
 }
 
-// configLogUpdate is what a change added to the register of one district.
+// configLogUpdate describes the result of appending to one district's configuration log.
 type configLogUpdate struct {
 	District string
-	// Records is the number of new records, and 0 if nothing changed. Position is that of the register's last record.
+	// Records is the number of records appended, or 0 if nothing changed. Position is the number of the log's last
+	// record afterwards.
 	Records  int
 	Position int64
 }
 
-// configLogToChange reads a district's register afresh. The register of a new district is empty.
+// configLogToChange returns the latest state of a district's configuration log, checked against the store so that a
+// change can be based on it. For a district that does not exist yet, it returns an empty log instead of an error.
 func (svc *Service) configLogToChange(ctx context.Context, district string) (*configlog.State, error) {
 	state, err := svc.Node.ConfigLogs.Refresh(ctx, district)
 	if errors.Is(err, directory.ErrNoDistrict) {
@@ -159,8 +172,9 @@ func (svc *Service) configLogToChange(ctx context.Context, district string) (*co
 	return state, errmap.Wrap(err)
 }
 
-// RetryConflicts calls change until it returns anything but ErrConflict, at most [concurrent.Retries] times, and
-// returns its last error. change must read its input afresh in each call.
+// RetryConflicts calls the change function, and retries while it returns ErrConflict. It makes at most
+// [concurrent.Retries] attempts, and returns the result of the last attempt. The function must read its input again on
+// each attempt.
 func RetryConflicts(change func() error) (err error) {
 	for range concurrent.Retries {
 		err = change()
@@ -171,7 +185,7 @@ func RetryConflicts(change func() error) (err error) {
 	return err
 }
 
-// jsonOf encodes plain data, for which encoding cannot fail.
+// jsonOf returns v as JSON. It ignores errors, so v must be plain data that can always be encoded.
 func jsonOf(v any) string {
 	b, _ := json.Marshal(v)
 	return string(b)

@@ -15,14 +15,19 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// A district delegates when it binds the role of auditor or administrator to a unit of another lineage. The file of
-// that lineage then decides who has the role. Two rules follow:
-//
-//   - Only the operator makes or removes a delegation, except that every member delegates to its province.
-//   - Only somebody who administers the delegating district may change who its delegates are, or how they sign in.
+// This file handles delegation. A district delegates when it assigns its auditor or administrator role to a unit of
+// another district. The officers who have that role in the unit are the delegates. The other district's file decides
+// who they are, so two rules protect the delegating district:
+//   - Only the operator can add or remove a delegation. The exception is that every member of a province delegates to
+//     that province.
+//   - Only somebody who administers the delegating district can change who its delegates are, or their logins.
 
-// DelegatedPost returns the post that an officer has as a delegate in another lineage. home is the officer's own
-// lineage, and org is its organisation. overseers are the [register.Overseers] of the other lineage.
+// DelegatedPost reports whether an officer is an auditor or administrator of a district other than their own. A
+// district can delegate those two roles to a unit elsewhere. The officers who have the same role in that unit then have
+// it in the delegating district too.
+//
+// The home and org parameters are the id and organisation of the officer's own district. The overseers parameter holds
+// the other district's delegations, as returned by [configlog.Overseers].
 func DelegatedPost(officer, home string, org *organisation.View, overseers map[string][]string) Post {
 	units := delegatedUnits(overseers, append(org.Continues(), home))
 	all := delegates(units, org, nil)
@@ -33,8 +38,9 @@ func DelegatedPost(officer, home string, org *organisation.View, overseers map[s
 	return post
 }
 
-// MayBeDelegate reports whether an officer has a role that can be delegated. Any other officer has no post in
-// another lineage, whatever the register of that lineage says.
+// MayBeDelegate reports whether an officer is an auditor or administrator in org, their own district. Only those two
+// roles can give access to other districts. If the result is false, callers need not read other districts to look for
+// the officer's rights.
 func MayBeDelegate(org *organisation.View, officer string) bool {
 	return slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool {
 		return slices.Contains(u.OfficersInRole(organisation.Auditor), officer) ||
@@ -42,9 +48,11 @@ func MayBeDelegate(org *organisation.View, officer string) bool {
 	})
 }
 
-// DelegatingDistricts returns the other lineages in which an officer of a district is auditor or administrator,
-// sorted. Whoever resets the officer's password or erases their login needs that right in these lineages too.
-// An unknown district gives an empty result.
+// DelegatingDistricts returns the sorted ids of the other districts in which an officer acts as auditor or
+// administrator. The district parameter is the officer's own district; if it is unknown, the result is empty.
+//
+// Resetting the officer's password or erasing their login affects those districts too, so authorisation checks require
+// the same right in each of them.
 func (svc *Service) DelegatingDistricts(ctx context.Context, district, officer string) ([]string, error) {
 	lineage, org, err := svc.LineageOf(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) { // an unknown district has no officers who could be delegates
@@ -70,10 +78,12 @@ func (svc *Service) DelegatingDistricts(ctx context.Context, district, officer s
 	return orgs.delegating(append(org.Continues(), lineage), includesOfficer)
 }
 
-// delegate is an officer of one lineage who has a role in another.
+// delegate identifies an officer who acts as auditor or administrator for another district.
 type delegate struct{ officer, role string }
 
-// delegatedUnits returns, by role, those overseers of a lineage that are units of the given districts.
+// delegatedUnits finds which units of the given districts audit or administer another district. The overseers parameter
+// holds that other district's delegations: it maps each role to units that are written as "district:unit". The result
+// maps each role to plain unit ids.
 func delegatedUnits(overseers map[string][]string, districts []string) map[string][]string {
 	units := map[string][]string{}
 	for role, boundUnits := range overseers {
@@ -87,8 +97,12 @@ func delegatedUnits(overseers map[string][]string, districts []string) map[strin
 	return units
 }
 
-// delegates returns the officers of org who have the delegated roles in the units or their
-// successors, each with their login among people.
+// delegates returns the officers who audit or administer another district on its request. That district names units of
+// org for each role, and unitsByRole lists those units. An officer is a delegate if they have the same role in such a
+// unit, or in the unit that has replaced it.
+//
+// The values in the result are the officers' logins. They come from the people map, which may be nil if logins are not
+// needed.
 func delegates(
 	unitsByRole map[string][]string, org *organisation.View, people map[string]organisation.Person,
 ) map[delegate]string {
@@ -103,8 +117,11 @@ func delegates(
 	return logins
 }
 
-// delegating returns the other lineages that delegate to the districts of one lineage, and whose delegated units
-// satisfy match.
+// delegating returns the ids of the districts that have delegated their auditor or administrator role to units of a
+// given district. The districts parameter lists that district and those merged into it.
+//
+// The match function is called for each delegating district, with the ids of the units by role. The district is
+// included only if match returns true.
 func (o *organisations) delegating(districts []string, match func(units map[string][]string) bool) ([]string, error) {
 	lineages, err := o.service.AllMetadata(o.ctx)
 	lineages = slices.DeleteFunc(lineages, func(lineage *configlog.Metadata) bool {
@@ -115,8 +132,11 @@ func (o *organisations) delegating(districts []string, match func(units map[stri
 	return DistrictsOf(lineages), cmp.Or(err, errmap.Wrap(o.err))
 }
 
-// checkDelegation returns ErrDenied if a valid file changes the delegates of another lineage that its author does not
-// administer. by is as in [LoadOptions].
+// checkDelegation stops an administrator from gaining control of another district by editing their own. A district can
+// let a unit of another district audit or administer it, so changing that unit's officers changes who has access.
+//
+// It returns ErrDenied if a validated district file makes such a change, unless the author also administers every
+// affected district. The by parameter identifies the author.
 func (o *organisations) checkDelegation(file *organisation.File, by string) error {
 	if by == configlog.CommandLine { // the operator administers every district
 		return nil
@@ -131,7 +151,7 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 		if o.administers(home, officer, district) {
 			continue
 		}
-		if o.err != nil { // a right that could not be read is not a missing right
+		if o.err != nil { // a store error must not be reported as a denial
 			return errmap.Wrap(o.err)
 		}
 
@@ -145,9 +165,14 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 	return errmap.Wrap(o.err)
 }
 
-// checkGrants returns ErrDenied if a valid file makes or removes a delegation, and its author is not the operator.
+// checkGrants lets only the operator change which outside units audit or administer a district. It returns ErrDenied if
+// anybody else's district file gives either role to a unit of another district, or takes it away. The file must already
+// be validated.
+//
+// Assignments that a district copies from its province are not checked, because the file's author did not choose them.
 func (o *organisations) checkGrants(file *checkedFile) error {
-	// Only the operator can create an independent district, whichever of its officers is named as the author.
+	// Skip the check for the first file of an independent district. Only the operator can load such a file, even if it
+	// names an officer as its author.
 	isFirstFile := file.before == nil && file.Membership == nil && len(file.Continues) == 0
 	if file.opts.By == configlog.CommandLine || isFirstFile || file.opts.isForecast {
 		return nil
@@ -177,13 +202,19 @@ func (o *organisations) checkGrants(file *checkedFile) error {
 	return nil
 }
 
-// grant is the delegation of a role to a unit, which is written "district:unit".
+// grant is a delegation: it gives the auditor or administrator role to a unit of another district. The unit is written
+// as "district:unit".
 type grant struct {
 	role, unit string
-	isForWards bool // a province's standard makes it for all wards
+	isForWards bool // made by a province on behalf of all its wards (local districts)
 }
 
-// grantsOf returns the delegations of a file to units outside a lineage, and those that its membership brings.
+// grantsOf returns the delegations in a district file. A delegation gives the auditor or administrator role to a unit
+// of another district. The lineage parameter lists the file's district and those merged into it, whose units do not
+// count as another district's.
+//
+// The first result lists the delegations that the file makes. The second lists those that the district has copied from
+// its province.
 func (o *organisations) grantsOf(file *organisation.File, lineage []string) (all, copied []grant) {
 	among := func(bindings []organisation.Binding, isForWards bool) (grants []grant) {
 		for _, binding := range bindings {
@@ -209,9 +240,12 @@ func (o *organisations) grantsOf(file *organisation.File, lineage []string) (all
 	return all, copied
 }
 
-// concernedBy returns the other lineages whose delegates a file changes. It compares who holds the roles before and
-// after, so it does not matter how the file brings the change about. A merger concerns every lineage that delegates
-// to one of the merging districts, because it joins the officers who have the same id in them, with their tokens.
+// concernedBy returns the ids of the other districts whose auditors or administrators would change if a district file
+// were loaded. Those districts have delegated the two roles to units of the file's district. A changed login counts as
+// a change.
+//
+// A merger affects every district that delegates to one of the merging districts. The reason is that officers with the
+// same id in the merging districts become one officer, and share their access tokens.
 func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 	var timeline *organisation.Timeline // nil for a new district
 	if o.find(file.District) != nil {
@@ -227,7 +261,7 @@ func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 	if err != nil {
 		return nil, errs.Invalid(err)
 	}
-	o.service.names.Delete(file.District) // another engine may have changed a login
+	o.service.names.Delete(file.District) // bypass the cache, because another engine may have changed a login
 	_, peopleBefore := o.withNames(file.District)
 
 	continued := o.allContinued(file)
@@ -236,15 +270,20 @@ func (o *organisations) concernedBy(file *organisation.File) ([]string, error) {
 		return isMerger || !maps.Equal(delegates(units, before, peopleBefore), delegates(units, after, file.People()))
 	}
 
-	// Most files change nobody who could be a delegate. They must not fail because some other district is down.
+	// Most files change no auditor or administrator. Skip reading all districts then, so that the load does not fail
+	// because an unrelated district is down.
 	if !isMerger && !slices.ContainsFunc(possibleDelegations(before, after), changesDelegates) {
 		return nil, errmap.Wrap(o.err)
 	}
 	return o.delegating(append(continued, file.District), changesDelegates)
 }
 
-// possibleDelegations returns a delegation of both roles for each unit that an organisation names, before or after a
-// change.
+// possibleDelegations lists the delegations that other districts could have made to a district's units. A delegation
+// lets a unit audit or administer another district. If a change affects none of the possible delegations, the caller
+// need not read the other districts to find the actual ones.
+//
+// The parameters are the district's organisation before and after the change. The result has an element for each
+// current or former unit id, which maps both roles to that id.
 func possibleDelegations(before, after *organisation.View) (all []map[string][]string) {
 	for _, unit := range slices.Concat(before.Units(), after.Units()) {
 		for _, id := range append([]string{unit.ID}, unit.Succeeds...) {
@@ -254,8 +293,11 @@ func possibleDelegations(before, after *organisation.View) (all []map[string][]s
 	return all
 }
 
-// author returns the district and the id of a file's author. The author of the first file of a merged district
-// belongs to a district that it continues.
+// author returns the home district and the officer id of a district file's author. The by parameter is either
+// "district:officer" or a plain officer id.
+//
+// A plain id belongs to the file's own district, unless the file creates that district by a merger. The officer is then
+// looked up in the merging districts.
 func (o *organisations) author(file *organisation.File, by string) (district, officer string) {
 	if district, officer, isForeign := strings.Cut(by, ":"); isForeign {
 		return district, officer
@@ -271,7 +313,8 @@ func (o *organisations) author(file *organisation.File, by string) (district, of
 	return file.District, by
 }
 
-// administers reports whether an officer of home is an administrator of a district, directly or as a delegate.
+// administers reports whether an officer is an administrator of the given district, either directly or by delegation.
+// The home parameter is the officer's own district. On a store error it returns false and sets o.err.
 func (o *organisations) administers(home, officer, district string) bool {
 	p, err := o.service.PostOf(o.ctx, home, officer, district)
 	if err != nil && !errors.Is(err, errs.ErrNotFound) {

@@ -12,9 +12,13 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Difference returns the records that make a register agree with the standard of its keeper, or none if it is not
-// behind. They are ordinary records, each under the name of whoever changed the standard, and end with a
-// [register.Copy]. It reads no store.
+// Difference returns the records that bring a district's configuration log up to date with the calendar, procedure
+// versions and units that are prescribed for it. The standardOwner parameter is the log that prescribes them. That is
+// the log of the district's province or, for an independent district, its own log.
+//
+// The result is empty if the district is up to date. Otherwise each record names the person who made the original
+// change as its author. The last record is a [configlog.Copy], which marks the district as up to date. Difference does
+// not access the store.
 func Difference(standardOwner, district *configlog.State, now time.Time) ([]configlog.Record, error) {
 	if !district.IsBehind(standardOwner, now) {
 		return nil, nil
@@ -28,8 +32,8 @@ func Difference(standardOwner, district *configlog.State, now time.Time) ([]conf
 	}
 	diff.addMembership()
 
-	// Each change that the district has missed gets an instant of its own, so that an application which was received
-	// in between still finds its version.
+	// Record each missed change at its own time, so that an application received between two changes still gets the
+	// version that applied then.
 	missed, next := diff.missedChanges()
 	for _, effective := range missed[:len(missed)-1] {
 		differs := diff.addVersions(effective)
@@ -49,18 +53,22 @@ func Difference(standardOwner, district *configlog.State, now time.Time) ([]conf
 	return diff.batch.Records, diff.err
 }
 
-// difference is the state of one call of [Difference].
+// difference holds the working state of [Difference] while it collects the records that bring a district up to date.
+// The standardOwner field is the configuration log that prescribes the district's calendar, procedure versions and
+// units. That is its province's log, or its own log if the district is independent.
 type difference struct {
 	standardOwner, district *configlog.State
 	batch                   *configlog.Batch
-	at                      time.Time      // of the next record
-	copied                  map[string]int // the versions in the batch, by procedure
-	err                     error          // the first error of the batch
+	at                      time.Time      // timestamp for the next record
+	copied                  map[string]int // the latest version added to the batch, by procedure name
+	err                     error          // the first error from adding to the batch
 }
 
-// add adds records by an author of the keeper's register.
+// add appends configuration records to d.batch, and saves the first error in d.err. The by parameter is the author of
+// the change that is being copied. If a province's officer made the change, the records name that officer as
+// "province:officer".
 func (d *difference) add(by string, records ...configlog.Record) {
-	// In another district's register, a plain id would name one of its own officers.
+	// In another district's log, a plain id would mean one of that district's own officers.
 	isStandardOwnersOfficer := by != configlog.CommandLine && !strings.Contains(by, ":")
 	if isStandardOwnersOfficer && d.standardOwner.District != d.district.District {
 		by = d.standardOwner.District + ":" + by
@@ -68,19 +76,25 @@ func (d *difference) add(by string, records ...configlog.Record) {
 	d.err = cmp.Or(d.err, d.batch.Add(by, d.at, records...))
 }
 
+// addCopy appends the record that marks a district as up to date with d.standardOwner, which is usually its province.
+// The record identifies the state of the shared configuration that was copied, so that a later change can be detected.
 func (d *difference) addCopy(body configlog.Copy) {
 	body.Mark = d.standardOwner.MarkFor(d.district.District)
 	by, _, _ := d.standardOwner.StandardAuthors()
 	d.add(by, configlog.Evidence(configlog.CopyKind, d.standardOwner.District, body))
 }
 
-// missedChanges returns when adoptions have started or ended since the last copy, and when one does so next. If there
-// is no change to date, missed has only the zero time.
+// missedChanges returns the times of the changes that a district has yet to copy from d.standardOwner, which is usually
+// its province. A change is the start or end of a procedure version or a calendar. The times are in ascending order. If
+// there are none, missed holds a single zero time, so it is never empty.
+//
+// The next result is the time of the first change that is still in the future, or zero.
 func (d *difference) missedChanges() (missed []time.Time, next time.Time) {
 	since := cmp.Or(d.district.Copy().At, d.at)
-	if d.isNewMember() { // it enters what was received before it existed, as by the wards that it continues
+	// A new member copies the whole history, because it may enter applications that were received before it existed.
+	if d.isNewMember() {
 		since = time.Time{}
-	} else if d.hasJustMerged() { // the pilots of its predecessors have covered it since then
+	} else if d.hasJustMerged() { // the merger may itself have changed which versions apply
 		missed = append(missed, since)
 	}
 
@@ -98,23 +112,32 @@ func (d *difference) missedChanges() (missed []time.Time, next time.Time) {
 	return missed, next
 }
 
-// hasJustMerged reports whether the district is a member that has made no copy since it took over another.
+// hasJustMerged reports whether the district has absorbed other districts, and has not copied its province's
+// configuration since then. Such a district may still have to start procedure versions that were adopted for the
+// absorbed districts. The result is false if the district is not a member of a province.
 func (d *difference) hasJustMerged() bool {
 	org := d.district.Timeline.Latest()
 	return org.Membership() != nil && len(org.Continues()) > 0 && d.district.Copy().Position == 0
 }
 
-// isNewMember reports whether the district was created as a member, and has no copy yet.
+// isNewMember reports whether the district was created as a member of a province, and is now copying the province's
+// configuration for the first time. Such a district needs the province's whole history of procedure versions, and not
+// just the recent changes.
 func (d *difference) isNewMember() bool {
 	last := d.district.Copy()
 	began := d.district.Timeline.NextChange(time.Time{})
 	return d.district.Timeline.Latest().Membership() != nil && last.Position == 0 && last.At.Equal(began)
 }
 
-// addCalendar adds the calendar of the standard, with the district's own hours and days off.
+// addCalendar adds the records that switch a district to the calendar that is now prescribed for it. The district keeps
+// its own office hours and days off.
+//
+// For a member of a province, the calendar has three layers: the base calendar that the province has adopted, the
+// province's own hours and days off, and the member's. An independent district has only the base calendar and its own
+// layer.
 func (d *difference) addCalendar() error {
 	isMember := d.district.Timeline.Latest().Membership() != nil
-	owner := d.district // of the hours and days off that are laid over an adopted calendar
+	owner := d.district // the district that adopted the base calendar
 	if isMember {
 		owner = d.standardOwner
 	}
@@ -145,7 +168,8 @@ func (d *difference) addCalendar() error {
 	return err
 }
 
-// addMembership adds the changes of a member's standard units and bindings.
+// addMembership adds the records that update a member district's units and role bindings to those that its province now
+// prescribes. It does nothing for a district that is not a member of a province.
 func (d *difference) addMembership() {
 	org := d.district.Timeline.Latest()
 	if org.Membership() == nil {
@@ -167,8 +191,11 @@ func (d *difference) addMembership() {
 	}
 }
 
-// followMissedUnits takes a member's file through the standards since its last copy, because the latest need not name
-// the units that an earlier one has dissolved.
+// followMissedUnits replays the changes that a province has made to its prescribed units since a district last copied
+// them. It applies each change to the district's file, oldest first.
+//
+// Applying only the latest state is not enough. An earlier change may have dissolved a unit and named its successor,
+// and the latest state need not mention that unit.
 func (d *difference) followMissedUnits(file *organisation.File) {
 	timeline := d.standardOwner.Timeline
 	for at := timeline.NextChange(d.district.Copy().At); !at.IsZero(); at = timeline.NextChange(at.Add(calendar.Tick)) {
@@ -178,7 +205,10 @@ func (d *difference) followMissedUnits(file *organisation.File) {
 	}
 }
 
-// addVersions adds the versions that the standard gives the district at an instant, and reports whether any differs.
+// addVersions adds the records that switch a district to the procedure versions that were prescribed for it at the
+// given time. It reports whether it added any record.
+//
+// It is called once for each change that the district has missed. Each call builds on the records of the earlier calls.
 func (d *difference) addVersions(effective time.Time) (differs bool) {
 	org := d.district.Timeline.Latest()
 	for _, name := range slices.Concat(d.standardOwner.Adopted(), org.Procedures()) {
@@ -187,7 +217,7 @@ func (d *difference) addVersions(effective time.Time) (differs bool) {
 			running = org.Version(name)
 		}
 		version := d.standardOwner.VersionFor(d.district, name, effective)
-		// A new member need not go back to the time before a procedure's first adoption.
+		// When replaying history for a new member, do not remove a procedure just because it had not been adopted yet.
 		isBeforeAdoption := version == 0 && !isCopied && effective.Before(d.district.Copy().At)
 		if version == running || isBeforeAdoption {
 			continue
@@ -202,14 +232,17 @@ func (d *difference) addVersions(effective time.Time) (differs bool) {
 			by = cmp.Or(d.lastAdoption(name, running).EndedBy, by)
 		}
 
-		d.add(cmp.Or(by, configlog.CommandLine), record) // a restore of the keeper may have lost the adoption
+		// The author is unknown if d.standardOwner was restored from a backup that lacks the adoption.
+		d.add(cmp.Or(by, configlog.CommandLine), record)
 		d.copied[name] = version
 		differs = true
 	}
 	return differs
 }
 
-// lastAdoption returns the adoption of a version that covers the district for longest, or the zero Adoption.
+// lastAdoption returns the last period in which d.district was to run the given procedure version. A version can have
+// several periods, because it can be withdrawn and adopted again. The last period is the one that ends latest, or that
+// has no end. The result is the zero Adoption if the version was never adopted for the district.
 func (d *difference) lastAdoption(procedure string, version int) (last configlog.Adoption) {
 	for _, a := range d.standardOwner.Adoptions(procedure) {
 		if a.Version != version || !a.Covers(d.district) {
@@ -225,7 +258,9 @@ func (d *difference) lastAdoption(procedure string, version int) (last configlog
 	return last
 }
 
-// addWithdrawals says which versions have been withdrawn as faulty, or adopted again.
+// addWithdrawals copies into the district's log which procedure versions have been withdrawn as faulty. It adds a
+// record for each such version that the log does not list yet. It also adds a record for each listed version that is no
+// longer withdrawn as faulty.
 func (d *difference) addWithdrawals(now time.Time) {
 	for _, name := range d.standardOwner.Adopted() {
 		var seen []int

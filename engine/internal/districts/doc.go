@@ -1,41 +1,49 @@
-// Package districts reads and changes districts, which are the engine's tenants: their registers, the names of their
-// officers, their scheduled changes and the procedure versions that they run.
+// Package districts reads and changes the configuration of districts (the engine's tenants): their staff, calendars,
+// procedure versions and scheduled changes. Package engine and the packages that implement its API, such as admin, call
+// it through a [Service].
 //
-// The package stands below package engine. It does not know who is calling and checks no right to call, so the code
-// above must do that first. The few things that it must ask package engine are listed in [Above].
+// The package does not check whether a user may call it, so callers must do that first. It only checks rights that
+// depend on the content of a district file. It cannot import package engine, and gets the few functions that it needs
+// from there through [Callbacks].
 //
 // # Terms
 //
-// A district's register is the append-only history of its organisation, calendar and procedure versions. A position
-// is the number of a record in the register. A district file describes a whole district, and loading the file
-// appends its differences to the register. Metadata is a cached summary of a register.
+// A district's configuration log is the append-only history of its organisation, calendar and procedure versions. A
+// position is the number of a record in that log. Metadata is a small cached summary of the log.
 //
-// When districts merge, one district continues the others. A lineage is a district that no other continues,
-// together with its predecessors. It has the id of that district. Cases stay in the log of the district that opened
-// them, so a lineage has one log for each of its districts.
+// A district file is a YAML file that describes a whole district. Loading the file appends records for whatever differs
+// from the configuration log. A binding in the file assigns a role to one or more units.
 //
-// A standard is a calendar, the adoptions of procedures and, in a province, the units and bindings of the wards. Its
-// keeper is the province, or an independent district itself. A member follows the standard of its province, and has a
-// copy in its own register. No district file can undo an adoption.
+// When districts merge, one district continues the others. A lineage is a current district together with all the
+// districts that it continues, and has the current district's id. A case stays in the log of the district that opened
+// it, so a lineage has one log for each of its districts.
 //
-// A plan is a district file that is scheduled for a date. It is stored outside the register, which has its digest, and
-// is used only if it matches (plan_seal.go).
+// An adoption puts a procedure version or a calendar in force for some districts and for some period. Adoptions come
+// from district files, or are made by hand with a command. A file cannot undo an adoption that was made by hand.
+//
+// A standard consists of a calendar, the adoptions and, in a province, the units and bindings that every ward must
+// have. The standard owner is the district whose log holds the standard: a province, or an independent district itself.
+// A member is a district that follows its province's standard, and keeps a copy of it in its own log.
+//
+// A [Plan] is a district file that is scheduled for a future date. It is stored outside the configuration log. The log
+// holds the plan's digest, and a plan that does not match its digest is ignored.
+//
+// A rehearsal is a dry run: it makes a change in memory to show the effects.
 //
 // # Where to start
 //
-// Everything starts from a [Service].
-//
-//   - To read a district, use [Service.Register], [Service.DisplayNames], [Service.Logs] and [Service.PostOf].
-//     To read many, use [Service.ListMetadata].
-//   - To change a district, edit its [Service.CurrentFile] and call [Service.Load]. Loading first checks the file
-//     (check.go), and then schedules it (plan_file.go) or records it (load.go). [InLoadOrder] orders several files.
-//   - To preview any change, make it in a rehearsal, and ask [Rehearsed] for its effects (effect.go).
-//   - To change a standard, edit a [Draft] and call [Service.Commit]. [Service.Reconcile] then appends the
-//     [Difference] to each register that follows it.
-//   - To add other records to a register, use [Service.AppendToConfigLog] or [Service.AppendEvidence].
+//   - To read a district, use [Service.ConfigLog], [Service.DisplayNames], [Service.Logs] and [Service.PostOf]. To read
+//     many districts, use [Service.ListMetadata].
+//   - To change a district, edit its [Service.CurrentFile] and call [Service.Load]. Load validates the file (check.go),
+//     and then schedules it (plan_file.go) or records it (load.go). [InLoadOrder] loads several files in dependency
+//     order.
+//   - To preview a change, make it in a rehearsal, and get its effects from [Rehearsed].
+//   - To change a standard, edit a [Draft] and call [Service.Commit]. [Service.Reconcile] then appends the [Difference]
+//     to the log of a district that follows the standard.
+//   - To add other records to a configuration log, use [Service.AppendToConfigLog] or [Service.AppendEvidence].
 //
 // # Errors
 //
-// Unless a function says otherwise, its errors are those of package errs. [errmap.Wrap] converts the errors of the
-// store and the node into these.
+// Unless a function says otherwise, it returns the errors of package errs. [errmap.Wrap] converts errors from the store
+// and the node to those.
 package districts

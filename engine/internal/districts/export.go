@@ -14,23 +14,26 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// An export is a district file that was written from the register, and has the key base to prove it. The author of an
-// export has seen the whole district, so whatever the export omits was removed on purpose. Any other file may be older
-// than the latest changes.
+// An export is a district file that was generated from the configuration log. It is recognised by its key "base". The
+// author of an export has seen the whole district, so anything missing from an export was removed on purpose. Any other
+// file may simply be older than the latest changes.
 
-// fileBase returns the base of an export, which is a digest of its content. A change that the file does not show, such
-// as a province's holiday in the file of a ward, therefore leaves an export valid.
+// fileBase returns a digest of a district file's content, which is written to an exported file as its key "base". When
+// the edited file is loaded, the digest shows whether the district has changed since the export. A change that the file
+// does not show, such as a new holiday from the province, does not affect the digest.
 //
-// The digest covers the register's salted commitments in place of the officers' names, so that it cannot reveal a name
-// that is erased later.
+// The digest uses salted hashes of the officers' names, so that it cannot reveal a name that is erased later.
 func fileBase(file *organisation.File, names configlog.Names) string {
 	content := []any{file.District, file.Title, file.Calendar, file.Overrides(), file.Facts(), names}
 	sum := sha256.Sum256([]byte(jsonOf(content)))
 	return hex.EncodeToString(sum[:16])
 }
 
-// checkBase returns ErrConflict if edited is an export of a district that has changed since. For a current export it
-// sets opts.Position, so that the load also notices a concurrent change.
+// checkBase stops an outdated export of a district file from overwriting newer changes. It returns ErrConflict if the
+// district has changed since the edited file was exported. It does nothing for a file that is not an export.
+//
+// If the export is up to date, checkBase sets opts.Position, so that a change made during the rest of the load is
+// detected too.
 func (svc *Service) checkBase(ctx context.Context, edited *organisation.File, opts *LoadOptions) error {
 	if edited.Base == "" || edited.District == "" {
 		return nil
@@ -48,8 +51,8 @@ func (svc *Service) checkBase(ctx context.Context, edited *organisation.File, op
 		return nil
 	}
 
-	// A member's export shows the standard's units and roles. If the province's file of the same load changes those, a
-	// new export would be just as stale.
+	// A member's export includes the units and roles that its province prescribes. If the province's file in the same
+	// load changes those, exporting again would not help, so give different advice.
 	title := svc.DistrictTitle(ctx, edited.District)
 	if current.Membership != nil && slices.Contains(opts.Alongside, current.Province) {
 		return errs.New(errs.ErrConflict,
@@ -61,11 +64,16 @@ func (svc *Service) checkBase(ctx context.Context, edited *organisation.File, op
 		title)
 }
 
-// keepDays adds to a file the closures, announced years and worked days of its district that the file omits, with a
-// warning. Only an export may remove them, because otherwise an old staff file would move due dates, for example by
-// removing a storm day or the Saturday that is worked in exchange. base is the calendar on which the file builds.
+// keepDays stops an old district file from undoing recent calendar changes, such as a closure for a storm, because that
+// would move due dates. It adds to the file, with a warning, any closures, extra working days and announced holidays
+// that the district has but the file omits. The base parameter is the shared calendar that the file builds on.
 //
-// A file that is being scheduled is refused instead, because its text is stored and would remove the days on its date.
+// There are two exceptions:
+//
+//   - A file that was derived from the district's current configuration is left alone, because any omission is
+//     deliberate. That is an edited export, or the current file with a scheduled file's changes merged in.
+//   - A file that is being scheduled is refused instead, because it is stored as written and would remove the days on
+//     its date.
 func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 	isExport := file.Base != "" && !file.opts.IgnoresBase
 	state := o.configLog(file.District)
@@ -114,8 +122,9 @@ func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 	return nil
 }
 
-// addOmittedClosures adds the closures whose dates the file lacks, and returns those dates in ascending order. A
-// closure outside the range of base cannot be kept.
+// addOmittedClosures restores the district's closures (days on which its offices are shut) that an old district file
+// omits. It appends each missing closure to f.Closures, and returns the added dates in ascending order. It skips dates
+// outside the range of the base calendar.
 func (f *checkedFile) addOmittedClosures(closures []calendar.Closure, base *calendar.Data) (added []calendar.Date) {
 	for _, closure := range closures {
 		isListed := slices.ContainsFunc(f.Closures, func(c calendar.Closure) bool { return c.Date == closure.Date })
@@ -128,8 +137,11 @@ func (f *checkedFile) addOmittedClosures(closures []calendar.Closure, base *cale
 	return added
 }
 
-// addOmittedYears adds the announced years that the file lacks, and returns them. It skips a year that is not
-// provisional in base, where an announcement has no effect, and a year that would make the file's calendar invalid.
+// addOmittedYears adds the given years to f.Announced, the years for which the district has entered the officially
+// announced holidays. It returns the years that it added.
+//
+// It skips a year whose holidays are already final in the base calendar, because an announcement has no effect there.
+// It also skips a year that would make the file's calendar invalid.
 func (f *checkedFile) addOmittedYears(years []int, base *calendar.Data) (added []int) {
 	for _, year := range years {
 		if slices.Contains(f.Announced, year) || !slices.Contains(base.Provisional, year) {
@@ -147,8 +159,9 @@ func (f *checkedFile) addOmittedYears(years []int, base *calendar.Data) (added [
 	return added
 }
 
-// addOmittedWorkedDays adds the worked days whose dates the file lacks, and returns those dates in ascending order. A
-// day cannot be kept if it would make the calendar invalid, because base does not cover the day or has a holiday on it.
+// addOmittedWorkedDays restores the district's extra working days, such as a worked Saturday, that an old district file
+// omits. It appends each missing day to f.Worked, and returns the added dates in ascending order. It skips a day that
+// would make the calendar invalid, such as a holiday of the base calendar or a date outside its range.
 func (f *checkedFile) addOmittedWorkedDays(days []calendar.WorkedDay, base *calendar.Data) (added []calendar.Date) {
 	for _, day := range days {
 		if slices.ContainsFunc(f.Worked, func(w calendar.WorkedDay) bool { return w.Date == day.Date }) {

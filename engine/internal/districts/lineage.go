@@ -14,15 +14,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Lineages returns the sorted ids of the districts that no other district continues. It fails if any district
-// cannot be read.
+// Lineages returns the sorted ids of all current districts, which excludes districts that were merged into another. It
+// fails if any district cannot be read.
 func (svc *Service) Lineages(ctx context.Context) ([]string, error) {
 	all, err := svc.AllMetadata(ctx)
 	return DistrictsOf(all), err
 }
 
-// LineagesAmong returns those districts that no other district continues. It reads their registers, and reuses the
-// slice.
+// LineagesAmong filters a list of district ids, removing the districts that were merged into another. It modifies the
+// slice in place. A district that cannot be read stays in the result, and its error is returned as well.
 func (svc *Service) LineagesAmong(ctx context.Context, districts []string) ([]string, error) {
 	var failures error
 	isContinued := func(name string) bool {
@@ -42,11 +42,11 @@ func (svc *Service) LineagesAmong(ctx context.Context, districts []string) ([]st
 	return lineages, failures
 }
 
-// Logs returns the districts whose logs hold the cases of a lineage: the district itself, followed by those that it
-// continues. For "" it returns all districts. A case never changes its log, because its opening names the district.
+// Logs returns the ids of the districts to search for a district's cases: the district itself, followed by the
+// districts merged into it. A case always stays in the log of the district that opened it, even after a merger. If
+// district is "", Logs returns all districts.
 //
-// As of a time before a district existed, its logs are those of the districts that it has continued since. Any
-// other unknown district is returned as its own only log.
+// An unknown district is not an error; see [Service.logsOfUnknown].
 func (svc *Service) Logs(ctx context.Context, district string) ([]string, error) {
 	if district == "" {
 		all, err := svc.Node.Districts.Logs(ctx)
@@ -63,7 +63,9 @@ func (svc *Service) Logs(ctx context.Context, district string) ([]string, error)
 	return append([]string{district}, state.Timeline.Latest().Continues()...), nil
 }
 
-// logsOfUnknown is [Service.Logs] for a district that does not exist at the service's time.
+// logsOfUnknown returns the districts to search for cases when the requested district does not exist. A query about the
+// past may name a district that a merger created later; the result is then the merged districts that existed at the
+// query's time. Otherwise the result is just the requested district.
 func (svc *Service) logsOfUnknown(ctx context.Context, district string) ([]string, error) {
 	if svc.Present == nil {
 		return []string{district}, nil
@@ -79,8 +81,8 @@ func (svc *Service) logsOfUnknown(ctx context.Context, district string) ([]strin
 	return []string{district}, nil
 }
 
-// ExistingDistricts removes the districts that did not exist yet at the service's time, and reuses the slice. A
-// service of the present removes none.
+// ExistingDistricts removes from a list of district ids the districts that did not exist yet at the time that a query
+// asks about. It modifies the slice in place. For a query about the present, the list is returned unchanged.
 func (svc *Service) ExistingDistricts(ctx context.Context, districts []string) []string {
 	if svc.Present == nil {
 		return districts
@@ -91,8 +93,8 @@ func (svc *Service) ExistingDistricts(ctx context.Context, districts []string) [
 	})
 }
 
-// ContinuedBy returns the district that has taken over a district's cases. It returns "" if there is none, or if
-// the register cannot be read.
+// ContinuedBy returns the id of the district that has taken over the given district, for example in a merger. It
+// returns "" if there is none, or if the district cannot be read.
 func (svc *Service) ContinuedBy(ctx context.Context, district string) string {
 	state, err := svc.Node.ConfigLogs.Get(ctx, district)
 	if err != nil {
@@ -101,20 +103,22 @@ func (svc *Service) ContinuedBy(ctx context.Context, district string) string {
 	return state.Timeline.Latest().ContinuedBy()
 }
 
-// LineageLogs returns the logs of the lineage to which a district now belongs.
+// LineageLogs returns the ids of a district and of all districts joined with it by mergers, with the current district
+// first. For example, if A and B were merged into C, the result for any of the three is C, A and B.
 func (svc *Service) LineageLogs(ctx context.Context, district string) ([]string, error) {
-	// If the register cannot be read, Logs reads it again and deals with the error.
+	// Ignore a read error here, because Logs reads the district again and handles the error.
 	if state, err := svc.Node.ConfigLogs.Recent(ctx, district); err == nil {
 		district = cmp.Or(state.Timeline.Latest().ContinuedBy(), district)
 	}
 	return svc.Logs(ctx, district)
 }
 
-// LogOfCase returns the district whose log holds a case, among a district and those that it continues. If none of them
-// has the case, it returns district.
+// LogOfCase returns the id of the district whose log holds the case with the given id. A case stays in its original log
+// after a merger, so the result is either the given district or a district merged into it. If the case is not found,
+// the given district is returned without an error.
 func (svc *Service) LogOfCase(ctx context.Context, district string, id uuid.UUID) (string, error) {
 	state, err := svc.Node.ConfigLogs.Get(ctx, district)
-	if errors.Is(err, directory.ErrNoDistrict) { // left for the caller to report when it reads the district or the case
+	if errors.Is(err, directory.ErrNoDistrict) { // the caller reports this when it reads the district or the case
 		return district, nil
 	}
 	if err != nil {
@@ -142,9 +146,9 @@ func (svc *Service) LogOfCase(ctx context.Context, district string, id uuid.UUID
 	return district, nil // the caller finds out that the case does not exist when it reads that log
 }
 
-// LineageOf returns the id and the organisation of the lineage to which a district belongs. That id is the district
-// that continues it, or else the district itself. Officers have the same id in both. An unknown district is an
-// ErrNotFound.
+// LineageOf returns the id and the organisation of the district that now does the given district's work. That is its
+// successor if it was merged into another district, and otherwise the district itself. Officers keep their ids in the
+// successor. It returns ErrNotFound for an unknown district.
 func (svc *Service) LineageOf(ctx context.Context, district string) (string, *organisation.View, error) {
 	state, err := svc.ConfigLog(ctx, district)
 	if err != nil {
@@ -162,8 +166,9 @@ func (svc *Service) LineageOf(ctx context.Context, district string) (string, *or
 	return successor, state.Timeline.Latest(), nil
 }
 
-// IsEmpty reports whether the store has no district. It reads the store's directory afresh, and never treats a district
-// that does not answer as absent.
+// IsEmpty reports whether the store has no districts, as in a new installation. It reads the list of districts from the
+// store, not from a cache. An unreachable district is never treated as absent: if no other district is found, the
+// result is an error.
 func (svc *Service) IsEmpty(ctx context.Context) (bool, error) {
 	listed, err := svc.Store.Directory(ctx)
 	if err != nil {
@@ -173,8 +178,8 @@ func (svc *Service) IsEmpty(ctx context.Context) (bool, error) {
 		return true, nil
 	}
 
-	// The directory may list a district whose first record was never stored, and that one does not count. One that has
-	// a record settles the question, even if others do not answer.
+	// The directory may list a district whose first record was never stored, and such a district does not count. One
+	// district with a record is enough, even if others are unreachable.
 	names := make([]string, len(listed))
 	for i, district := range listed {
 		names[i] = district.Name
@@ -189,7 +194,8 @@ func (svc *Service) IsEmpty(ctx context.Context) (bool, error) {
 	return true, nil
 }
 
-// LogsOfEach returns the [Service.Logs] of each district, in the same order.
+// LogsOfEach returns, for each of the given districts, its id followed by the ids of the districts merged into it; see
+// [Service.Logs]. The results are in the same order as the districts.
 func (svc *Service) LogsOfEach(ctx context.Context, districts []string) (logs [][]string, err error) {
 	logs = make([][]string, len(districts))
 	for i, district := range districts {
@@ -200,7 +206,7 @@ func (svc *Service) LogsOfEach(ctx context.Context, districts []string) (logs []
 	return logs, nil
 }
 
-// NamesOf returns the ids of districts, in the same order.
+// NamesOf returns the ids of the given districts, in the same order.
 func NamesOf(districts []store.District) []string {
 	names := make([]string, len(districts))
 	for i := range districts {

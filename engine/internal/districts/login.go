@@ -13,10 +13,12 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// DistrictsByLogin narrows the search for somebody who signs in without naming their district. asLogin has the
-// lineages in which a serving officer has that login. asID has those in which an officer without a login has it as
-// their id. Both are sorted, and omit districts that do not answer. They may have a few lineages too many, so the
-// caller must look at the officers of each.
+// DistrictsByLogin returns the districts to search when an officer signs in without naming their district. The asLogin
+// result lists districts in which an officer may have this login. The asID result lists districts in which an officer
+// without a login may have it as their id.
+//
+// Both lists are sorted, and omit unreachable districts. They are based on short hashes and can contain false
+// positives, so the caller must check each district's officers.
 func (svc *Service) DistrictsByLogin(ctx context.Context, login string) (asLogin, asID []string, err error) {
 	districts, err := svc.ReachableMetadata(ctx)
 	for _, meta := range districts {
@@ -30,9 +32,11 @@ func (svc *Service) DistrictsByLogin(ctx context.Context, login string) (asLogin
 	return asLogin, asID, err
 }
 
-// checkLogins returns ErrInvalid if a valid file gives one login to two officers. The author must also administer
-// every other lineage in which a new login is already in use, because the officer who has it there could no longer
-// sign in without naming their district. by is as in [LoadOptions].
+// checkLogins returns ErrInvalid if a validated district file gives the same login to two officers. The by parameter
+// identifies the file's author.
+//
+// It also refuses a new login that is in use in another district, unless the author administers that district too. The
+// duplicate would stop the existing officer from signing in without naming their district.
 func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	owners, err := loginOwners(file.People())
 	if err != nil {
@@ -42,7 +46,7 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 		return nil
 	}
 
-	// Only the logins that are new to the lineage concern other districts.
+	// Only newly added logins need to be checked against other districts.
 	for _, district := range append(o.allContinued(file), file.District) {
 		for _, login := range o.logins(district) {
 			delete(owners, login)
@@ -59,8 +63,8 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	home, officer := o.author(file, by)
 	newLogins := slices.Sorted(maps.Keys(owners))
 	for _, lineage := range lineages {
-		// The metadata rules out most lineages, whose names then need not be read. An officer there who signs in with
-		// their id is not protected: ids are unique only within a district, and at sign-in a login takes precedence.
+		// Use the metadata to skip most districts without reading their names. Officers who sign in with their id are
+		// not protected: ids are unique only within a district, and a login takes precedence at sign-in.
 		mayHave := func(login string) bool { return lineage.MayHaveLogin(login, false) }
 		if !slices.ContainsFunc(newLogins, mayHave) {
 			continue
@@ -71,7 +75,7 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 			if !isCopied || o.administers(home, officer, lineage.District) {
 				continue
 			}
-			if o.err == nil { // otherwise the right may only have been unreadable
+			if o.err == nil { // a store error must not be reported as a missing right
 				return errLoginTaken(i18n.T("the login «%s» of «%s» is in use in another district", login, id))
 			}
 		}
@@ -79,8 +83,8 @@ func (o *organisations) checkLogins(file *organisation.File, by string) error {
 	return errmap.Wrap(o.err)
 }
 
-// loginOwners returns the ids of those people who have a login, by login. It returns ErrInvalid if two people would
-// sign in under the same name.
+// loginOwners returns a map from login to officer id, given a map from officer id to person. People without a login are
+// omitted; they sign in with their id. It returns ErrInvalid if two people would sign in under the same name.
 func loginOwners(people map[string]organisation.Person) (map[string]string, error) {
 	owners := map[string]string{}
 	for _, id := range slices.Sorted(maps.Keys(people)) {
@@ -88,7 +92,7 @@ func loginOwners(people map[string]organisation.Person) (map[string]string, erro
 		if owner, isTaken := owners[login]; isTaken {
 			return nil, errLoginTaken(i18n.T("«%s» and «%s» have the same login «%s»", owner, id, login))
 		}
-		if other, isID := people[login]; isID && other.Login == "" { // they sign in with their id
+		if other, isID := people[login]; isID && other.Login == "" { // the other officer signs in with their id
 			return nil, errLoginTaken(i18n.T("«%s» already signs in as «%s»", cmp.Or(other.Name, login), login))
 		}
 
@@ -99,9 +103,10 @@ func loginOwners(people map[string]organisation.Person) (map[string]string, erro
 	return owners, nil
 }
 
-// logins returns the logins of the officers who serve in a district, with "" for each who has none.
+// logins returns the logins of a district's current staff, with "" for each officer who has none. Store errors are
+// saved in o.err.
 func (o *organisations) logins(district string) (logins []string) {
-	o.service.names.Delete(district) // another engine may have changed a login
+	o.service.names.Delete(district) // bypass the cache, because another engine may have changed a login
 	if org, people := o.withNames(district); org != nil {
 		for _, id := range org.People() {
 			logins = append(logins, people[id].Login)

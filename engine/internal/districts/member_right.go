@@ -11,9 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// checkMemberRights returns ErrDenied if a valid file changes more of a member than its units and leave, and its
-// author does not administer the province. Every form and command that changes a member loads a file, and a scheduled
-// file is checked again on its date, so this is the only such check.
+// checkMemberRights limits what a member of a province can change by itself. It returns ErrDenied if a validated
+// district file changes anything other than the member's units (with their staff) and staff leave, unless the author
+// administers the province.
+//
+// No other code enforces this rule. Every form and command that changes a member does so by loading a file, and a
+// scheduled file is checked again on its date.
 func (o *organisations) checkMemberRights(file *checkedFile) error {
 	if file.opts.By == configlog.CommandLine || file.opts.isForecast {
 		return nil
@@ -26,7 +29,7 @@ func (o *organisations) checkMemberRights(file *checkedFile) error {
 		}
 
 		key, err := o.changeBeyondStaff(file)
-		if err := cmp.Or(o.err, err); err != nil { // a right that could not be read is not a missing right
+		if err := cmp.Or(o.err, err); err != nil { // a store error must not be reported as a denial
 			return errmap.Wrap(err)
 		}
 		if key != "" {
@@ -38,7 +41,10 @@ func (o *organisations) checkMemberRights(file *checkedFile) error {
 	return errmap.Wrap(o.err)
 }
 
-// provincesConcerned returns the provinces of which a district of the file's lineage is, or becomes, a member.
+// provincesConcerned returns the provinces whose administrators may have to approve a district file, because the file
+// changes one of their member districts. These are the district's current province, its province after the load, and
+// the provinces of any districts merged into it. A province counts only if the district is its member, and so follows
+// its shared configuration.
 func (o *organisations) provincesConcerned(file *organisation.File) (provinces []string) {
 	if file.Membership != nil {
 		provinces = append(provinces, file.Province)
@@ -51,7 +57,9 @@ func (o *organisations) provincesConcerned(file *organisation.File) (provinces [
 	return slices.Compact(provinces)
 }
 
-// changeBeyondStaff returns a key that a file changes besides the units and leave of a member, or "" if there is none.
+// changeBeyondStaff returns the first YAML key, other than "units" and "leave", whose value a district file changes. It
+// returns "" if there is none. A member of a province may change only those two keys without the province's
+// administrator.
 func (o *organisations) changeBeyondStaff(file *checkedFile) (key string, err error) {
 	state := o.configLog(file.District)
 	if state == nil {
@@ -65,7 +73,8 @@ func (o *organisations) changeBeyondStaff(file *checkedFile) (key string, err er
 		return "province", nil
 	}
 
-	// The allowed file is the district as it is, with the author's units and leave, and with what the standard gives.
+	// Build the file that the author is allowed to load: the current district, with the author's units and leave, and
+	// with the province's settings. Any difference from the actual file is a change beyond staff.
 	allowed := org.File(file.District, nil)
 	allowed.Follow(file.Membership)
 	o.updateBindings(allowed)
@@ -79,13 +88,16 @@ func (o *organisations) changeBeyondStaff(file *checkedFile) (key string, err er
 	return changeBeyondFacts(file.File, state)
 }
 
-// keysOfFacts has the key in a district file for each kind of fact that is called otherwise.
+// keysOfFacts maps a kind of configuration fact to its YAML key in a district file, for use in error messages. Kinds
+// that have the same name as their key are omitted.
 var keysOfFacts = map[organisation.Kind]string{
 	organisation.BindingFact:     "roles",
 	organisation.ApplyOnlineFact: "apply_online",
 }
 
-// changeBeyondFacts returns a key with which a file changes the title or the calendar in a register, or "".
+// changeBeyondFacts returns the YAML key of the first title or calendar setting that a district file changes, or "" if
+// there is none. The state parameter is the district's current configuration log. The caller compares all other
+// settings through [organisation.File.Facts], which leaves these out.
 func changeBeyondFacts(file *organisation.File, state *configlog.State) (key string, err error) {
 	kept, err := overridesOf(state)
 	if err != nil {
@@ -109,7 +121,7 @@ func changeBeyondFacts(file *organisation.File, state *configlog.State) (key str
 	return "", nil
 }
 
-// isSameList reports whether two lists would be recorded alike.
+// isSameList reports whether a and b have the same elements in the same order, comparing the elements as JSON.
 func isSameList[T any](a, b []T) bool {
 	return slices.EqualFunc(a, b, func(x, y T) bool { return jsonOf(x) == jsonOf(y) })
 }

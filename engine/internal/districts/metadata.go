@@ -10,12 +10,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A country has thousands of districts. A query about all of them reads their metadata first, and then the
-// registers of the few that matter.
+// A country has thousands of districts, too many to read every configuration log for one query. A query about all
+// districts therefore reads their metadata (a small summary of each log) first, and then reads the logs of the few
+// districts that matter.
 
-// ListMetadata returns the metadata of those districts that exist at the service's time, in the same order. For a time
-// in the past, it reads the registers that have changed since then. For the present, an error comes with the metadata
-// that could be read.
+// ListMetadata returns the metadata (a small summary of the configuration) of the given districts, in the same order.
+// If some districts cannot be read, it returns the others together with an error.
+//
+// If svc serves a query about the past, the metadata describes that time, and districts that did not exist yet are
+// omitted. An error then comes without any metadata.
 func (svc *Service) ListMetadata(ctx context.Context, districts []store.District) ([]*configlog.Metadata, error) {
 	if svc.Present == nil {
 		all, err := svc.Node.Districts.ListMetadata(ctx, districts)
@@ -31,10 +34,9 @@ func (svc *Service) ListMetadata(ctx context.Context, districts []store.District
 		return nil, errmap.Wrap(err)
 	}
 
-	// Today's metadata also serves for the past, unless the district has changed since. A record that is only evidence,
-	// such as that of an issued token, does not count as a change. For a changed district, the node of this service
-	// reads the register as it was then, with Peek so that it need not keep them all in memory. A record is in force
-	// only after its instant, so one made exactly at that time counts as later.
+	// Today's metadata is also valid for the past, unless the district's configuration has changed since. In that case
+	// read the log as it was then, using Peek so that the logs are not all kept in memory. A change exactly at the
+	// query's time counts as later, because a record is in force only after its timestamp.
 	past := today[:0]
 	for _, meta := range today {
 		if existed := meta.Began.Before(then); !existed {
@@ -52,13 +54,14 @@ func (svc *Service) ListMetadata(ctx context.Context, districts []store.District
 	return past, nil
 }
 
-// LineageMetadata is [Service.ListMetadata] without the districts that another district continues.
+// LineageMetadata is like [Service.ListMetadata], but omits districts that were merged into another.
 func (svc *Service) LineageMetadata(ctx context.Context, districts []store.District) ([]*configlog.Metadata, error) {
 	all, err := svc.ListMetadata(ctx, districts)
 	return slices.DeleteFunc(all, func(meta *configlog.Metadata) bool { return meta.ContinuedBy != "" }), err
 }
 
-// AllMetadata returns the metadata of all lineages, sorted by id. It fails if any district cannot be read.
+// AllMetadata returns the metadata (a small summary of the configuration) of all districts, sorted by id. It omits
+// districts that were merged into another, and fails if any district cannot be read.
 func (svc *Service) AllMetadata(ctx context.Context) ([]*configlog.Metadata, error) {
 	logs, err := svc.Node.Districts.Logs(ctx)
 	if err != nil {
@@ -67,7 +70,7 @@ func (svc *Service) AllMetadata(ctx context.Context) ([]*configlog.Metadata, err
 	return svc.LineageMetadata(ctx, logs)
 }
 
-// ReachableMetadata is [Service.AllMetadata], except that it omits the districts that do not answer.
+// ReachableMetadata is like [Service.AllMetadata], but omits unreachable districts instead of failing.
 func (svc *Service) ReachableMetadata(ctx context.Context) ([]*configlog.Metadata, error) {
 	logs, err := svc.Node.Districts.Logs(ctx)
 	if _, err := directory.Missing(err); err != nil {
@@ -76,8 +79,12 @@ func (svc *Service) ReachableMetadata(ctx context.Context) ([]*configlog.Metadat
 	return svc.LineageMetadata(ctx, logs)
 }
 
-// LogsWithCode returns a function that narrows the result of logs to the districts whose case numbers may begin with a
-// code that fits. A result of at most [directory.FewDistricts] logs is not narrowed.
+// LogsWithCode speeds up a search by case number. A case number begins with the code of the office that issued it, so
+// only districts with a suitable code need to be searched.
+//
+// The logs function lists all districts that could be searched, and the fits function reports whether a code is
+// suitable. The returned function lists only the districts that have, or once had, such a code. A list of at most
+// [directory.FewDistricts] districts is returned unfiltered, because searching them all is cheap.
 func (svc *Service) LogsWithCode(
 	ctx context.Context, logs func() ([]string, error), fits func(code string) bool,
 ) func() ([]string, error) {
@@ -86,7 +93,7 @@ func (svc *Service) LogsWithCode(
 		if err != nil {
 			return nil, err
 		}
-		if len(names) <= directory.FewDistricts { // so few can be searched one by one, without reading their metadata
+		if len(names) <= directory.FewDistricts {
 			return names, nil
 		}
 
@@ -103,7 +110,7 @@ func (svc *Service) LogsWithCode(
 	}
 }
 
-// DistrictsOf returns the ids of the districts that the metadata describes, in the same order.
+// DistrictsOf returns the district id of each element of metadata, in the same order.
 func DistrictsOf(metadata []*configlog.Metadata) []string {
 	names := make([]string, len(metadata))
 	for i, meta := range metadata {

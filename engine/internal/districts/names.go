@@ -23,13 +23,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// namesTTL is how long names and titles are cached. A change or an erasure by another engine shows after that time.
+// namesTTL is how long officers' names and districts' titles are cached. A change or erasure made by another engine
+// becomes visible within this time.
 const namesTTL = 10 * time.Second
 
-// DisplayNames returns the display names of a district and its officers. They may be up to ten seconds old if
-// another engine has changed them. The result is shared and must not be changed.
+// DisplayNames returns a district's title and the names of its officers. The result is cached, so a change made by
+// another engine can take ten seconds to appear. It is shared and must not be modified.
 func (svc *Service) DisplayNames(ctx context.Context, district string) (*presenter.Names, error) {
-	now := svc.Node.LocalNow() // the cache ages by this machine's clock, even while a virtual one stands still
+	// Use this machine's clock, so that the cache expires even if a virtual clock stands still.
+	now := svc.Node.LocalNow()
 	if cached, ok := svc.names.Get(district); ok && now.Sub(cached.readAt) < namesTTL {
 		return &cached.Names, nil
 	}
@@ -43,7 +45,7 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 		return nil, err
 	}
 
-	// A district that has no register has no recorded title, and is shown by its id.
+	// A district without a configuration log has no title, so show its id.
 	fresh := &cachedNames{readAt: now, Names: presenter.Names{
 		District:  cmp.Or(title, i18n.Verbatim(district)),
 		Officers:  map[string]organisation.Person{},
@@ -62,9 +64,11 @@ func (svc *Service) DisplayNames(ctx context.Context, district string) (*present
 	return &fresh.Names, nil
 }
 
-// AppendWithNames is [Service.AppendToConfigLog] that also sets the names of the officers in people, by id. The
-// zero Person erases a name. The register gets the commitments to the names first. If storing the names then fails,
-// an audit reports them until the call is repeated.
+// AppendWithNames is like [Service.AppendToConfigLog], but also sets officers' names. The people map gives the names by
+// officer id, and a zero Person erases the name. The by parameter is the author.
+//
+// Names are stored outside the log so that they can be erased, and the log records only their salted hashes. The hashes
+// are written first. If storing the names then fails, audits report a mismatch until the call is repeated.
 func (svc *Service) AppendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, by string,
 	changes func(*configlog.State, time.Time) ([]configlog.Record, error),
@@ -72,12 +76,14 @@ func (svc *Service) AppendWithNames(
 	return svc.appendWithNames(ctx, district, people, by, changes, *svc.config.Hooks)
 }
 
-// appendWithNames is [Service.AppendWithNames] that asks only the given hooks for further items.
+// appendWithNames implements [Service.AppendWithNames]: it appends records to a district's configuration log, and
+// stores the given officers' names. The hooks parameter lists the plugins to notify of changed names, and may be nil. A
+// plugin can return further items to store with the names, such as a security alert.
 func (svc *Service) appendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, by string,
 	changes func(*configlog.State, time.Time) ([]configlog.Record, error), hooks plugin.List,
 ) (configLogUpdate, error) {
-	// Each attempt replaces these, so they end up as the items that match the recorded commitments.
+	// Each retry overwrites these, so they always match the hashes that were finally recorded.
 	var nameItems, hookItems []store.Item
 	changesWithNames := func(state *configlog.State, now time.Time) ([]configlog.Record, error) {
 		records, err := changes(state, now)
@@ -102,7 +108,7 @@ func (svc *Service) appendWithNames(
 		return configLogUpdate{}, err
 	}
 
-	// The hooks' items, such as security alerts, are stored with the names. The plugins are woken after that write.
+	// Store the plugins' items together with the names, and wake the plugins only after that write.
 	if len(hookItems) > 0 {
 		defer hooks.Wake(district)
 	}
@@ -112,12 +118,15 @@ func (svc *Service) appendWithNames(
 	return update, nil
 }
 
-// EraseOfficer erases an officer's names, login and other personal values in a district, in the districts that it
-// continues and in scheduled files. The registers record by as the author of the erasure. It returns ErrNotFound if
-// no name is stored, and no plan or alert had anything to erase.
+// EraseOfficer erases an officer's names, login and other personal data. It covers the district, the districts merged
+// into it, and any district files that are scheduled for later. The by parameter is recorded in the configuration logs
+// as the author of the erasure.
+//
+// It returns ErrNotFound if no name is stored for the officer, and no scheduled file or unsent alert had anything to
+// erase.
 func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by string) error {
-	// An id that no store accepts as the name of an item cannot have a stored name. CheckItems accepts an empty name,
-	// but no officer has that id.
+	// An id that is not a valid item name cannot have a stored name. CheckItems accepts the empty string, but no
+	// officer has that id.
 	isStorable := officer != "" && store.CheckItems(district, []store.Item{kv.Name.Deletion(officer)}) == nil
 	if !isStorable {
 		return svc.errNoName(ctx, district, officer)
@@ -139,8 +148,8 @@ func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by stri
 		return errmap.Wrap(err)
 	}
 
-	// The names go last, because the erasers above need them if an interrupted erasure is repeated. No hooks are
-	// passed, because the plugins have been told of the erasure above.
+	// Erase the names last, because the steps above need them if an interrupted erasure is repeated. Pass no hooks,
+	// because the plugins were already notified above.
 	nameless := map[string]organisation.Person{officer: {}}
 	nothingElse := func(*configlog.State, time.Time) ([]configlog.Record, error) { return nil, nil }
 	for _, log := range logs {
@@ -149,14 +158,16 @@ func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by stri
 		}
 	}
 
-	// This is reported last, so that a register which still commits to a name that is gone gets the erasure anyway.
+	// Report this last, so that the erasure is recorded even if the stored name was already gone but the log still had
+	// its hash.
 	if !erased {
 		return svc.errNoName(ctx, district, officer)
 	}
 	return nil
 }
 
-// forgetAlerts deletes the unsent security alerts to an officer, and reports whether there were any.
+// forgetAlerts deletes the unsent security alerts addressed to an officer, as part of erasing their personal data. The
+// logs parameter lists the districts to search. It reports whether any alert was deleted.
 func (svc *Service) forgetAlerts(ctx context.Context, logs []string, officer string) (found bool, err error) {
 	for _, log := range logs {
 		alerts, err := kv.All[struct{ To outbound.Recipient }](ctx, svc.Store, kv.Alert, log)
@@ -177,13 +188,17 @@ func (svc *Service) forgetAlerts(ctx context.Context, logs []string, officer str
 	return found, nil
 }
 
-// cachedNames are the names of a district, and when they were read.
+// cachedNames is a cache entry for [Service.DisplayNames].
 type cachedNames struct {
 	presenter.Names
 	readAt time.Time
 }
 
-// nameChanges returns the commitments to record and the items to write, so that officers have the names in people.
+// nameChanges computes the writes that would set officers' names, without performing them. The people map gives the new
+// names by officer id, and a zero Person erases a name. Unchanged names are skipped.
+//
+// Names are stored outside the configuration log so that they can be erased. The commitments result holds the salted
+// hashes to record in the log. The items result holds the names to store or delete.
 func (svc *Service) nameChanges(
 	ctx context.Context, state *configlog.State, people map[string]organisation.Person,
 ) (commitments configlog.Names, items []store.Item, err error) {
@@ -198,18 +213,18 @@ func (svc *Service) nameChanges(
 		person := people[id]
 		recorded := state.Names()[id]
 		var old configlog.Name
-		_ = json.Unmarshal(stored[id], &old) // a name that cannot be read is replaced
+		_ = json.Unmarshal(stored[id], &old) // an unreadable name is simply replaced
 
 		var item store.Item
 		switch {
 		case person == organisation.Person{}: // an erasure
-			if recorded != "" { // otherwise the register has no name to erase, and gets no record
+			if recorded != "" { // otherwise the log has no name to erase, and needs no record
 				commitments[id] = ""
 			}
 			item = kv.Name.Deletion(id)
 		case old.Person == person && old.Commitment() == recorded: // the name is stored and recorded already
 			continue
-		default: // the name is new or has changed, or the stored one does not match the register
+		default: // the name is new or changed, or the stored name does not match the log
 			name := configlog.Name{Person: person, Salt: make([]byte, 32), Earlier: state.EarlierNames(id, old)}
 			if _, err := io.ReadFull(svc.config.Random, name.Salt); err != nil {
 				return nil, nil, fmt.Errorf("cannot generate a salt: %w", err)
@@ -225,7 +240,7 @@ func (svc *Service) nameChanges(
 	return commitments, items, nil
 }
 
-// putNames writes items of a district, and drops the district's cached names.
+// putNames writes officers' names and related items to the store, and invalidates the district's cached names.
 func (svc *Service) putNames(ctx context.Context, district string, items []store.Item) error {
 	if len(items) == 0 {
 		return nil
@@ -234,13 +249,12 @@ func (svc *Service) putNames(ctx context.Context, district string, items []store
 	return errmap.Wrap(kv.Write(ctx, svc.Store, district, items...))
 }
 
-// errNoName returns the error for an officer who has no stored name.
 func (svc *Service) errNoName(ctx context.Context, district, officer string) error {
 	message := i18n.T("no name is stored for «%s» in %v", officer, svc.DistrictTitle(ctx, district))
 	return &errs.Error{Kind: errs.ErrNotFound, Message: message}
 }
 
-// remember adds titles, by district.
+// remember saves district titles, keyed by district id, so that they can still be shown when a district is unreachable.
 func (m *titleMemory) remember(titles map[string]i18n.Text) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -250,7 +264,7 @@ func (m *titleMemory) remember(titles map[string]i18n.Text) {
 	maps.Copy(m.byDistrict, titles)
 }
 
-// recall returns the last title of a district, or its id if none was read.
+// recall returns the last title that was saved for a district, or the district's id if there is none.
 func (m *titleMemory) recall(district string) i18n.Text {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -13,30 +13,36 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// ParsedFile is a district file together with its parsed content. Parsing is a large part of the cost of a load, so the
-// steps that only read the file share one result. Create a ParsedFile with [ParseFile].
+// ParsedFile is a district file together with its parsed content. Parsing is a large part of the cost of loading a
+// file, so the steps that only read the file share one result. Create a ParsedFile with [ParseFile].
 type ParsedFile struct {
 	source.File
 	// Parsed holds what could be read from Text, and is never nil. It must not be modified.
 	Parsed *organisation.File
 }
 
-// ParseFile parses a district file. It accepts an invalid file, whose faults [Service.Load] reports.
+// ParseFile parses a district file. It does not fail if the file is invalid; [Service.Load] reports the errors later.
 func ParseFile(file source.File) ParsedFile {
 	return ParsedFile{File: file, Parsed: source.District(file.Name, file.Text).File}
 }
 
-// buildsOn returns the districts whose registers the file needs: its province, and those that it continues.
+// buildsOn returns the ids of the districts that must be loaded before this file: its province, and the districts that
+// it takes over in a merger. The first element is "" if the file names no province.
 func (f ParsedFile) buildsOn() []string {
 	return append([]string{f.Parsed.Province}, f.Parsed.Continues...)
 }
 
-// InLoadOrder calls load for each district file, after those that it builds on. alongside has the ids of all their
-// districts. A file that only has unknown names is tried again after the others, because it may use the roles of a
-// procedure that one of them publishes.
+// InLoadOrder calls the load function for each district file in dependency order. A province comes before its members,
+// and merging districts come before their successor. Each call also receives the ids of all the districts that are
+// being loaded.
 //
-// A file that is invalid or denied stops only those that build on it. If there are several files, the error carries all
-// refusals as the faults of a *source.Error.
+// If a file is rejected as invalid or denied, the files that depend on it are skipped, but the others are still loaded.
+// With several files, the returned error wraps a *source.Error that lists all rejections. Any other error stops the
+// loading at once.
+//
+// A file may use the roles of a procedure that only a later file publishes, and is then rejected for an unknown name
+// (diagnostic C03). If there are no other errors, the remaining files are tried again, as long as each round loads at
+// least one file.
 func InLoadOrder(files []ParsedFile, load func(file ParsedFile, alongside []string) error) error {
 	waiting, ids, err := sortFiles(files)
 	if err != nil {
@@ -61,7 +67,8 @@ func InLoadOrder(files []ParsedFile, load func(file ParsedFile, alongside []stri
 	}
 }
 
-// refusedFiles says why some files were refused. kind is that of the first error.
+// refusedFiles collects the errors of the district files that were rejected in one pass of [InLoadOrder]. The kind
+// field is the kind of the first error: ErrInvalid or ErrDenied.
 type refusedFiles struct {
 	kind        error
 	diagnostics source.Diagnostics
@@ -76,7 +83,9 @@ func (r *refusedFiles) add(file string, kind, err error) {
 	}
 }
 
-// loadRound tries each file once, and returns those that were refused or had to wait for one that was.
+// loadRound calls the load function once for each district file, in order, but skips files that depend on a rejected or
+// skipped file. It returns the rejected and skipped files, and the reasons for the rejections. Any error other than
+// ErrInvalid or ErrDenied stops the loop and is returned.
 func loadRound(files []ParsedFile, load func(ParsedFile) error) (left []ParsedFile, _ refusedFiles, _ error) {
 	var refusals refusedFiles
 	isLeft := func(id string) bool {
@@ -104,14 +113,17 @@ func loadRound(files []ParsedFile, load func(ParsedFile) error) (left []ParsedFi
 	return left, refusals, nil
 }
 
-// sortFiles returns files in the order in which they are loaded, and the ids of their districts. A district follows
-// those that it builds on. Where that allows, it also follows those whose units it binds, so that its bindings are
-// checked. The ids decide the rest.
+// sortFiles returns district files in the order in which they must be loaded, and the ids of their districts. It
+// returns ErrInvalid if two files describe the same district.
+//
+// A district comes after its province and after the districts that it takes over. Where possible, it also comes after
+// the districts whose units it refers to, so that those references can be validated. Otherwise files are ordered by
+// district id.
 func sortFiles(files []ParsedFile) (sorted []ParsedFile, ids []string, err error) {
 	byID := map[string]ParsedFile{}
 	for _, file := range files {
 		id := file.Parsed.District
-		if id == "" { // loading it says what is wrong
+		if id == "" { // loading the file will report the error
 			sorted = append(sorted, file)
 			continue
 		}
@@ -131,8 +143,8 @@ func sortFiles(files []ParsedFile) (sorted []ParsedFile, ids []string, err error
 	return sorted, ids, nil
 }
 
-// neededFirst reorders ids so that each follows those among them that it needs. Of ids that need each other, the one
-// that is reached first comes last.
+// neededFirst sorts ids topologically: each id comes after the ids that the needs function returns for it. Dependencies
+// that are not in ids are ignored. In a cycle, the id that is visited first comes last.
 func neededFirst(ids []string, needs func(id string) []string) (ordered []string) {
 	isWaiting := map[string]bool{}
 	for _, id := range ids {
@@ -153,7 +165,8 @@ func neededFirst(ids []string, needs func(id string) []string) (ordered []string
 	return ordered
 }
 
-// boundDistricts returns the districts that a file names in its bindings. It may have duplicates.
+// boundDistricts returns the ids of the districts that a district file refers to when it assigns a role to a unit
+// written as "district:unit". The result may contain duplicates.
 func boundDistricts(file *organisation.File) (districts []string) {
 	bindings := slices.Clone(file.Roles)
 	for _, listed := range file.Procedures {

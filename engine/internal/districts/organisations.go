@@ -11,17 +11,20 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// organisations looks up the current organisations of districts during one operation, such as loading a district
-// file. It keeps the store's error in err, because find is also a callback that cannot return one.
+// organisations looks up the current configuration of districts during one operation, such as loading a district file.
+//
+// Its lookup methods are also used as callbacks that cannot return an error, so they save store errors in err. The
+// caller must check err before concluding that a district does not exist.
 type organisations struct {
 	service *Service
 	ctx     context.Context
 	err     error
 
-	published map[string][]int // read on first use
+	published map[string][]int // version numbers by procedure name; read on first use
 }
 
-// find returns the current organisation of a district, or nil if the district is unknown or cannot be read.
+// find returns a district's current organisation, or nil if the district is unknown. On a store error it returns nil
+// and sets o.err.
 func (o *organisations) find(district string) *organisation.View {
 	state := o.configLog(district)
 	if state == nil {
@@ -30,7 +33,8 @@ func (o *organisations) find(district string) *organisation.View {
 	return state.Timeline.Latest()
 }
 
-// configLog returns the current register of a district, or nil if the district is unknown or cannot be read.
+// configLog returns the latest state of a district's configuration log, or nil if the district is unknown. On a store
+// error it returns nil and sets o.err.
 func (o *organisations) configLog(district string) *configlog.State {
 	state, err := o.service.Node.ConfigLogs.Refresh(o.ctx, district)
 	if errors.Is(err, directory.ErrNoDistrict) {
@@ -43,8 +47,8 @@ func (o *organisations) configLog(district string) *configlog.State {
 	return state
 }
 
-// serves reports whether an officer has a role in a district or heads one of its units.
-// "district:officer" is looked up in that district.
+// serves reports whether an officer is on a district's current staff, which means having a role or heading a unit. If
+// the officer is written as "district:officer", that prefix replaces the district parameter.
 func (o *organisations) serves(district, officer string) bool {
 	if home, id, isForeign := strings.Cut(officer, ":"); isForeign {
 		district = home
@@ -54,8 +58,9 @@ func (o *organisations) serves(district, officer string) bool {
 	return org != nil && org.IsServing(officer)
 }
 
-// maySign reports whether an officer can be the author of a file. The officer must serve before the file is loaded,
-// unless it is the first file of its lineage.
+// maySign reports whether an officer can be recorded as the author of a district file. The officer must be on the staff
+// before the file is loaded. A completely new district has no staff yet, so any officer listed in its first file is
+// accepted.
 func (o *organisations) maySign(file *organisation.File, officer string) bool {
 	continued := o.allContinued(file)
 	isFirstFile := len(continued) == 0 && o.find(file.District) == nil
@@ -66,13 +71,13 @@ func (o *organisations) maySign(file *organisation.File, officer string) bool {
 		return true
 	}
 
-	// An officer of a continued district may sign a file that keeps them.
+	// In a merger, also accept an officer of a merging district whom the file keeps on the staff.
 	servesIn := func(district string) bool { return o.serves(district, officer) }
 	return file.HasOfficer(officer) && slices.ContainsFunc(continued, servesIn)
 }
 
-// allContinued returns the sorted districts that a file's district continues: those that
-// the file names, those recorded before, and those that they continue.
+// allContinued returns the sorted ids of all districts that are merged into a district file's district, directly or
+// indirectly. It includes both the mergers that the file declares and those recorded earlier.
 func (o *organisations) allContinued(file *organisation.File) []string {
 	queue := slices.Clone(file.Continues)
 	if current := o.find(file.District); current != nil {
@@ -83,8 +88,8 @@ func (o *organisations) allContinued(file *organisation.File) []string {
 	for len(queue) > 0 {
 		name := queue[0]
 		queue = queue[1:]
-		// A district is often reached twice, as when the file names one that was recorded before. The file's own
-		// district is no part of the result, even if the file or another register names it.
+		// Skip duplicates, which arise when the file repeats a recorded merger. Also skip the file's own district, even
+		// if the file or another district's log names it.
 		if slices.Contains(all, name) || name == file.District {
 			continue
 		}
@@ -98,7 +103,8 @@ func (o *organisations) allContinued(file *organisation.File) []string {
 	return all
 }
 
-// withNames is find with the display names of the district's officers.
+// withNames returns a district's current organisation, and its officers' names and logins by officer id. Both are nil
+// for an unknown district. Store errors are saved in o.err.
 func (o *organisations) withNames(district string) (*organisation.View, map[string]organisation.Person) {
 	org := o.find(district)
 	if org == nil {

@@ -17,52 +17,60 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Plan is a district file that is scheduled for a date. It is stored as JSON in [kv.Plan], and a
-// register commits to its digest, so that nobody can alter what will be recorded under the name of its author.
+// Plan is a district file (the YAML description of a whole district) that is scheduled to be applied on a future date.
+// It is stored as JSON in the table kv.Plan. The configuration log records the plan's digest, so that nobody can alter
+// a change that will be applied in its author's name.
 type Plan struct {
-	// At is the time at which the date begins.
+	// At is the start of the scheduled date in the district's time zone.
 	At time.Time `json:"at"`
-	// By is the author, as the register will name them.
+	// By is the author to record in the configuration log.
 	By string `json:"by"`
 	// Name is the name of the district file.
 	Name string `json:"name"`
 	// File is the text of the district file.
 	File []byte `json:"file"`
-	// Beside has the files beside the district file to which it refers, by name.
+	// Beside holds the files that the district file refers to, such as procedures, by name.
 	Beside map[string][]byte `json:"beside,omitempty"`
-	// Base is the district's file at the time of scheduling, or nil if the district did not exist. Only the
-	// differences between Base and File are recorded.
+	// Base is the district's configuration at the time of scheduling, as a district file. Only the differences between
+	// Base and File are applied. Base is nil if the district did not exist.
 	Base []byte `json:"base,omitempty"`
-	// Changes describes those differences.
+	// Changes describes those differences for display.
 	Changes []i18n.Text `json:"changes,omitempty"`
-	// Overrides names the things that a file for an earlier date also changes, as the author was warned.
+	// Overrides lists the settings that both this file and a file scheduled for an earlier date change. The author was
+	// warned about these conflicts. This file's values take precedence, provided that no other conflict has arisen by
+	// its date.
 	Overrides []i18n.Text `json:"overrides,omitempty"`
-	// Author is By with their district.
+	// Author identifies the officer in By and their home district.
 	Author planAuthor `json:"author,omitzero"`
-	// Rights lists districts that the author administers. The plan lapses if they stop administering any of them.
+	// Rights lists the affected districts that the author administered at the time of scheduling. The plan is discarded
+	// if the author no longer administers all of them.
 	Rights []string `json:"rights,omitempty"`
-	// IsAlone is as in [LoadOptions].
+	// IsAlone means that the author is only a local administrator, rather than the operator or an administrator of all
+	// districts. Such an author may not change certain settings.
 	IsAlone bool `json:"alone,omitempty"`
-	// Salt keeps the digest of a file from revealing a name that is erased later.
+	// Salt is random data that is hashed with the plan. Without it, the digest could be used to guess an officer's name
+	// after the name has been erased.
 	Salt []byte `json:"salt,omitempty"`
-	// Adoption is set only in plans of 0.4.0. Of the fields above, such a plan has only At and By.
+	// Adoption is set only in plans stored by release 0.4.0. Of the fields above, such a plan has only At and By.
 	Adoption *oldAdoption `json:"adoption,omitempty"`
 
-	// District and ID are the key of the plan's item, and [Service.Plans] sets them. The id begins with the
-	// date, as YYYY-MM-DD.
+	// District and ID form the plan's key in the store, and are set when the plan is read. ID begins with the date, as
+	// YYYY-MM-DD.
 	District, ID string `json:"-"`
 
-	digest string // of the item from which the plan was read
+	digest string // hash of the stored JSON from which the plan was read
 }
 
-// planAuthor is the officer who scheduled a file.
+// planAuthor identifies the officer who scheduled a district file.
 type planAuthor struct {
 	District, Officer string
 }
 
 func (p *Plan) item() store.Item { return kv.Plan.JSON(p.ID, p) }
 
-// putFile stores a scheduled file with a new salt, and replaces any plan with the same District and ID.
+// putFile stores a plan (a district file scheduled for a later date), replacing any plan with the same District and ID.
+// The by parameter is recorded as the author of this change. The plan gets a random salt, so that its digest in the
+// configuration log cannot reveal the names in the file.
 func (svc *Service) putFile(ctx context.Context, plan Plan, by string) error {
 	plan.Salt = make([]byte, 32)
 	if _, err := io.ReadFull(svc.config.Random, plan.Salt); err != nil {
@@ -77,17 +85,20 @@ func (svc *Service) putFile(ctx context.Context, plan Plan, by string) error {
 	return svc.ReplacePlans(ctx, replaced, []Plan{plan}, by)
 }
 
-// ReplacePlans removes some plans and stores others, under their District and ID. The registers record that first,
-// with by as the author. It then writes the items of each district in one transaction, beginning with the districts
-// that get plans. If that fails, the items may differ from the commitments until the call is repeated.
+// ReplacePlans changes the set of plans (district files scheduled for a later date). It removes the plans in old, and
+// stores those in plans under their District and ID. The by parameter is recorded as the author.
+//
+// The change is not atomic. The plans' digests are first recorded in the configuration logs, and the plans are then
+// written in one transaction per district. After an error, the stored plans may not match their digests until the call
+// is repeated.
 func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by string) error {
 	if err := svc.recordPlans(ctx, old, plans, by); err != nil {
 		return err
 	}
 
-	// The first item under a key wins. The new plans come first, so a plan that is replaced is not also deleted. That
-	// order also limits the harm of an interruption: an old item that is left behind is ignored if a register has
-	// recorded its removal, but a new plan without its item is not applied.
+	// Add the new plans first, for two reasons. The first item for a key wins, so a replaced plan is not also deleted.
+	// And if the writes are interrupted, a leftover old plan is simply ignored, whereas a missing new plan cannot be
+	// applied.
 	var districts []string
 	items := map[string][]store.Item{}
 	add := func(plan Plan, item store.Item) {
@@ -106,7 +117,8 @@ func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by stri
 		add(plan, kv.Plan.Deletion(plan.ID))
 	}
 
-	// A new plan may be due before the engine would next look for plans. A removal makes nothing due sooner.
+	// A new plan may be due before the next check for plans, so check again soon. A removal never makes anything due
+	// sooner.
 	if len(plans) > 0 {
 		defer svc.plans.recheck() // also after an error, because some plans may have been stored
 	}
@@ -118,9 +130,10 @@ func (svc *Service) ReplacePlans(ctx context.Context, old, plans []Plan, by stri
 	return nil
 }
 
-// recheck makes the engine read the plans at the next opportunity.
+// recheck discards the cached list of scheduled changes, so that the next call of [Service.ApplyPlans] reads them from
+// the store.
 func (s *planSchedule) recheck() {
-	s.isOutdated.Store(true) // first, so that a check which overwrites the other two sees it
+	s.isOutdated.Store(true) // set first, so that the request survives if ApplyPlans is running now
 	s.known.Store(nil)
 	s.next.Store(math.MinInt64)
 }
@@ -128,13 +141,14 @@ func (s *planSchedule) recheck() {
 // Date returns the date on which a stored plan takes effect.
 func (p *Plan) Date() calendar.Date { return configlog.PlanDate(p.ID) }
 
-// DropPlan removes a plan that [Service.Plans] has returned. The register records by as the author of the removal.
+// DropPlan cancels a scheduled change that was returned by [Service.Plans]. The by parameter is recorded in the
+// configuration log as the author of the cancellation.
 func (svc *Service) DropPlan(ctx context.Context, p *Plan, by string) error {
 	return svc.ReplacePlans(ctx, []Plan{*p}, nil, by)
 }
 
-// PlannedDates returns the dates for which a district has scheduled files, in order and without duplicates. It
-// omits adoptions.
+// PlannedDates returns the dates for which district files are scheduled, in ascending order and without duplicates. If
+// district is "", it covers all districts.
 func (svc *Service) PlannedDates(ctx context.Context, district string) ([]calendar.Date, error) {
 	plans, err := svc.Plans(ctx, district)
 	dates := []calendar.Date{}
@@ -146,7 +160,9 @@ func (svc *Service) PlannedDates(ctx context.Context, district string) ([]calend
 	return dates, errmap.Wrap(err)
 }
 
-// Plans returns the plans of a district, sorted by date. It omits those that do not match the register.
+// Plans returns the changes that are scheduled for a district, sorted by date. If district is "", it covers all
+// districts. It omits any plan that does not match the digest in the configuration log, because that plan may have been
+// tampered with.
 func (svc *Service) Plans(ctx context.Context, district string) ([]Plan, error) {
 	plans, err := svc.UncheckedPlans(ctx, district)
 	if err != nil {
@@ -155,9 +171,11 @@ func (svc *Service) Plans(ctx context.Context, district string) ([]Plan, error) 
 	return svc.genuinePlans(ctx, plans)
 }
 
-// UncheckedPlans returns the stored plans of a district, or of all districts for "", sorted by date. It reads no
-// register, so nothing may be recorded from the result. If some districts do not answer, it returns the plans of the
-// others with a *directory.MissingError.
+// UncheckedPlans returns the changes that are scheduled for a district, sorted by date. If district is "", it covers
+// all districts. Unlike [Service.Plans], it does not verify the plans against their digests in the configuration log,
+// so a plan must be verified before it is applied.
+//
+// If some districts are unreachable, it returns the plans of the others together with a *directory.MissingError.
 func (svc *Service) UncheckedPlans(ctx context.Context, district string) ([]Plan, error) {
 	items, readErr := svc.Items(ctx, kv.Plan, district)
 	if _, err := directory.Missing(readErr); err != nil {
@@ -166,7 +184,7 @@ func (svc *Service) UncheckedPlans(ctx context.Context, district string) ([]Plan
 
 	var plans []Plan
 	for _, item := range items {
-		if plan, err := decodePlan(item); err == nil { // an audit reports the others
+		if plan, err := decodePlan(item); err == nil { // skip unreadable plans; an audit reports them
 			plans = append(plans, plan)
 		}
 	}

@@ -15,7 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// decodePlan returns the plan that an item holds, without comparing it with a register.
+// decodePlan decodes a stored plan (a configuration change scheduled for a later date) and computes its digest. It does
+// not check the plan for tampering; genuinePlans does that.
 func decodePlan(item store.Item) (Plan, error) {
 	var plan Plan
 	err := json.Unmarshal(item.Value, &plan)
@@ -27,15 +28,20 @@ func decodePlan(item store.Item) (Plan, error) {
 
 func (p *Plan) key() string { return configlog.PlanKey(p.District, p.ID) }
 
-// planConfigLog returns the register that commits to a plan, which is that of the plan's district. Until that district
-// exists, it is the register that the plan names. A forger could name an empty one, which accepts any plan, so that
-// one yields to any register that has the plan in its schedule.
+// planConfigLog returns the configuration log that should hold the digest of a plan (a scheduled configuration change).
+// The digest is used to detect tampering with the stored plan. The result is the first of these that exists:
+//
+//   - the log of the plan's district;
+//   - the log of a district that the plan merges, or of its author's district;
+//   - any log that lists the plan, in case a forger has removed those districts from the plan to escape the check.
+//
+// If there is none, the result is an empty log.
 func (svc *Service) planConfigLog(ctx context.Context, plan *Plan) (*configlog.State, error) {
 	own, err := svc.configLogToChange(ctx, plan.District)
 	if err != nil {
 		return nil, err
 	}
-	if own.Position > 0 { // the register of a district that does not exist is empty
+	if own.Position > 0 { // a district that does not exist has an empty log
 		return own, nil
 	}
 
@@ -51,12 +57,13 @@ func (svc *Service) planConfigLog(ctx context.Context, plan *Plan) (*configlog.S
 	if err != nil {
 		return nil, err
 	}
-	// If no register has the plan, the result is the empty one, and genuinePlans attributes the plan to the operator.
+	// If no log has the plan, return the empty log. genuinePlans then attributes the plan to the operator.
 	return cmp.Or(scheduling, named), nil
 }
 
-// schedulingConfigLog searches all registers for one in which a plan is still scheduled. It returns nil if there is
-// none, and fails if any district cannot be read.
+// schedulingConfigLog searches all districts for a configuration log that lists the given plan as still scheduled. It
+// is the last resort for finding the digest that proves a plan genuine. It returns nil if there is no such log, and
+// fails if a log cannot be read.
 func (svc *Service) schedulingConfigLog(ctx context.Context, plan *Plan) (*configlog.State, error) {
 	districts, err := svc.Store.Districts(ctx)
 	if err != nil {
@@ -75,8 +82,8 @@ func (svc *Service) schedulingConfigLog(ctx context.Context, plan *Plan) (*confi
 	return nil, nil
 }
 
-// configLogAsListed returns a register at the position with which the store has listed its district, or later. It
-// reads the register afresh only if the cache cannot supply that.
+// configLogAsListed returns the configuration log of a district that Store.Districts has listed. The result is at least
+// as recent as the listing. A cached log is used if it is recent enough.
 func (svc *Service) configLogAsListed(ctx context.Context, listed store.District) (*configlog.State, error) {
 	if state, err := svc.Node.ConfigLogs.Get(ctx, listed.Name); err == nil {
 		if state.Position >= listed.ConfigLog {
@@ -86,12 +93,16 @@ func (svc *Service) configLogAsListed(ctx context.Context, listed store.District
 	return svc.configLogToChange(ctx, listed.Name)
 }
 
-// namedConfigLog returns the first register that exists, among those of the districts that a plan's file continues and
-// then that of its author. If none exists, it returns own.
+// namedConfigLog chooses where to record the digest of a plan (a scheduled configuration file) that creates a new
+// district. The digest protects the plan against tampering, but the new district has no configuration log to hold it
+// yet.
+//
+// The candidates are the districts that the plan merges, followed by the district of the plan's author. The result is
+// the log of the first one that exists. If none exists, the result is the own parameter, the new district's empty log.
 func (svc *Service) namedConfigLog(ctx context.Context, plan *Plan, own *configlog.State) (*configlog.State, error) {
 	continued := source.District(plan.Name, plan.File).Continues
 	for _, district := range append(continued, plan.Author.District) {
-		if district == "" { // the operator has no district
+		if district == "" { // the author is the operator, who belongs to no district
 			continue
 		}
 
@@ -106,7 +117,8 @@ func (svc *Service) namedConfigLog(ctx context.Context, plan *Plan, own *configl
 	return own, nil
 }
 
-// planConfigLogs is planConfigLog for each of some plans. Plans of one existing district share a read of its register.
+// planConfigLogs returns, for each plan (scheduled configuration change), the configuration log that should hold the
+// plan's digest. It is like calling planConfigLog in a loop, but reads each district's log only once.
 func (svc *Service) planConfigLogs(ctx context.Context, plans []Plan) ([]*configlog.State, error) {
 	states := make([]*configlog.State, len(plans))
 	existing := map[string]*configlog.State{}
@@ -121,7 +133,8 @@ func (svc *Service) planConfigLogs(ctx context.Context, plans []Plan) ([]*config
 			return nil, err
 		}
 		states[i] = state
-		// An empty register is not shared, because each plan of a district that does not exist may name another one.
+		// Do not reuse an empty log. Its district does not exist, so the district's next plan may belong to a different
+		// log.
 		if state.Position > 0 {
 			existing[state.District] = state
 		}
@@ -129,9 +142,11 @@ func (svc *Service) planConfigLogs(ctx context.Context, plans []Plan) ([]*config
 	return states, nil
 }
 
-// genuinePlans returns those plans that match their commitments. It also keeps a plan that no register could have
-// recorded, as when the operator schedules a new district that continues none. Nothing proves the author of such a
-// plan, so it is attributed to the operator.
+// genuinePlans filters out the plans (scheduled configuration changes) that may have been tampered with. A plan is kept
+// if its digest matches the digest in the configuration log. The plan's author, By, is then taken from the log.
+//
+// A plan is also kept if no log exists that could have recorded it, as when the operator schedules an entirely new
+// district. Nothing proves who wrote such a plan, so By is set to the operator.
 func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []Plan, err error) {
 	states, err := svc.planConfigLogs(ctx, plans)
 	if err != nil {
@@ -142,10 +157,10 @@ func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []P
 		commitment := states[i].Schedule()[plan.key()]
 		switch {
 		case commitment.Digest == plan.digest:
-			plan.By = commitment.By // the register is what proves the author
-		case states[i].Position == 0: // no register could have recorded the plan
+			plan.By = commitment.By // only the log proves who the author is
+		case states[i].Position == 0: // no log could have recorded the plan
 			plan.By = configlog.CommandLine
-		default: // the item was altered, or its register has no commitment to it
+		default: // the plan was altered, or the log does not list it as scheduled
 			continue
 		}
 		genuine = append(genuine, plan)
@@ -153,9 +168,13 @@ func (svc *Service) genuinePlans(ctx context.Context, plans []Plan) (genuine []P
 	return genuine, nil
 }
 
-// recordPlans records that the old plans are no longer scheduled, and commits to the new ones.
+// recordPlans records in the configuration logs that plans (future configuration changes) have been scheduled or
+// cancelled. It does not store or delete the plans themselves.
+//
+// The old parameter lists the plans that are no longer scheduled. The plans parameter lists the new ones, which are
+// recorded with their digests so that tampering can be detected. The by parameter is the author of the records.
 func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, by string) error {
-	all := slices.Concat(old, plans) // a new plan comes later, and so overwrites an old one with the same key
+	all := slices.Concat(old, plans) // new plans come last, so that they overwrite old plans with the same key
 	states, err := svc.planConfigLogs(ctx, all)
 	if err != nil {
 		return err
@@ -163,13 +182,13 @@ func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, by strin
 
 	schedules := map[string]configlog.Schedule{}
 	for i, plan := range all {
-		// No register exists that could record the plan. If it is still stored when its district is created,
-		// withWaitingPlans commits to it then.
+		// No log exists yet that could record the plan. If the plan is still stored when its district is created,
+		// withWaitingPlans records it then.
 		if states[i].Position == 0 {
 			continue
 		}
 
-		var commitment configlog.Plan // the zero value says that the plan is no longer scheduled
+		var commitment configlog.Plan // the zero value means that the plan is no longer scheduled
 		if isNew := i >= len(old); isNew {
 			commitment = configlog.Plan{Digest: configlog.PlanDigest(plan.item().Value), By: plan.By}
 		}
@@ -188,7 +207,9 @@ func (svc *Service) recordPlans(ctx context.Context, old, plans []Plan, by strin
 	return nil
 }
 
-// recordSchedule appends changes of the schedule to a register, unless an earlier attempt or another node has done so.
+// recordSchedule appends a record to a district's configuration log that says which plans (future configuration
+// changes) have been scheduled or unscheduled. It appends nothing if the log already has all the changes, as it may
+// after an earlier attempt or a call on another node.
 func (svc *Service) recordSchedule(ctx context.Context, district string, changes configlog.Schedule, by string) error {
 	return svc.AppendEvidence(ctx, district, by, func(s *configlog.State) ([]configlog.Record, error) {
 		for key, commitment := range changes {
@@ -200,8 +221,12 @@ func (svc *Service) recordSchedule(ctx context.Context, district string, changes
 	})
 }
 
-// withWaitingPlans adds to the first records of a district the commitments to the plans that it already has. Once the
-// district exists, its plans are compared with its own register, and genuinePlans would reject them without these.
+// withWaitingPlans is called when a district is created. Changes may already be scheduled for the district, and its
+// configuration log must record their digests. Otherwise genuinePlans would reject them as forged once the district
+// exists.
+//
+// The records parameter holds the district's first configuration records, and the empty parameter is its log, which has
+// no records yet. The result is those records, followed by a record of the digests if there are any.
 func (svc *Service) withWaitingPlans(
 	ctx context.Context, empty *configlog.State, records []configlog.Record, by string, now time.Time,
 ) ([]configlog.Record, error) {
@@ -230,9 +255,11 @@ func (svc *Service) withWaitingPlans(
 	return append(records, more...), nil
 }
 
-// dropDamagedPlans removes and returns the plans of a district whose date has come, and whose items are missing,
-// altered or unknown to the register. The results have only a District and an ID. A later plan is left alone, because
-// another engine may be storing it.
+// dropDamagedPlans removes and returns a district's damaged plans (scheduled configuration changes) whose date has
+// come. A plan is damaged if its stored data is missing or altered, or if the configuration log never recorded it. Only
+// District and ID are set in the results.
+//
+// A plan for a future date is left alone, because it may only look damaged while another engine is storing it.
 func (svc *Service) dropDamagedPlans(ctx context.Context, district string, now time.Time) (damaged []Plan, err error) {
 	items, err := svc.Items(ctx, kv.Plan, district)
 	if err != nil {

@@ -21,9 +21,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// planFile checks a district file and stores it for the date opts.On.
+// planFile validates a district's configuration file and schedules it to take effect on the date opts.On. The file is
+// stored as a [Plan]. Any procedures that the file needs are published immediately. planFile returns ErrInvalid if the
+// date has already begun.
 func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOptions, now time.Time) (Loaded, error) {
-	// The files that the check reads are needed again on the date, so the plan keeps them.
+	// Save in the plan the other files that validation reads, because they are needed again on the date.
 	plan := Plan{IsAlone: opts.IsAlone, Name: file.Name, File: file.Text, Beside: map[string][]byte{}}
 	file.Beside = plan.recording(file.Beside)
 	checked, err := svc.checkFile(ctx, file, opts)
@@ -41,7 +43,7 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 	loaded := checked.result()
 	loaded.Position = effect.Before.Position
 
-	// The date begins in the district's time zone, which a new district has only in the rehearsal.
+	// Take the time zone from the dry run's result, because a new district has no calendar until its file is applied.
 	plan.At = effect.After.LatestCalendar().Midnight(opts.On)
 	if !plan.At.After(now) {
 		return Loaded{}, errs.New(errs.ErrInvalid, "a file cannot be scheduled for %s, because that day has already begun", opts.On.String()).
@@ -56,7 +58,8 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 		return Loaded{}, err
 	}
 
-	// For a district that exists, the plan keeps today's file, so that only its own changes are applied on the date.
+	// If the district exists, save its current configuration in the plan. On the date, only the differences from that
+	// configuration are applied, so changes made in the meantime survive.
 	if districtExists := loaded.Position > 0; districtExists {
 		current, err := svc.addBase(ctx, &plan, loaded.Position)
 		if err != nil {
@@ -67,7 +70,7 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 		}
 	}
 
-	// The procedures are published now, so nobody can give their version numbers to other rules before the date.
+	// Publish the procedures now, so that nobody can use their version numbers for different rules before the date.
 	if err := checked.publish(ctx); err != nil {
 		return Loaded{}, errmap.WrapFileError(err)
 	}
@@ -80,7 +83,8 @@ func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOpt
 	return loaded, nil
 }
 
-// rehearseFile records a file in memory, whatever its date.
+// rehearseFile does a dry run of loading a district's configuration file. It validates the file and applies it in
+// memory, writing nothing to the store. The file is applied immediately, even if opts.On is a future date.
 func (svc *Service) rehearseFile(ctx context.Context, file source.File, opts LoadOptions) (*Rehearsed, error) {
 	opts.OnMember = nil
 	return svc.config.Callbacks.Rehearse(ctx, func(stage *Service) error {
@@ -93,7 +97,9 @@ func (svc *Service) rehearseFile(ctx context.Context, file source.File, opts Loa
 	})
 }
 
-// linesInBothLanguages is [Rehearsed.Lines] for a plan, whose readers are not known yet.
+// linesInBothLanguages describes the effect of a configuration change as [Rehearsed.Lines] does, but returns each line
+// in both Vietnamese and English. It is used for descriptions that are stored with a scheduled change, because the
+// reader's language is not known yet.
 func (r *Rehearsed) linesInBothLanguages(ctx context.Context, effect *Effect) (lines []i18n.Text, err error) {
 	vietnamese, err := r.Lines(ctx, effect, i18n.VI)
 	if err != nil {
@@ -110,14 +116,17 @@ func (r *Rehearsed) linesInBothLanguages(ctx context.Context, effect *Effect) (l
 	return lines, nil
 }
 
-// filePlanID returns the id of a scheduled file. An author who schedules a file of the same name for the same date
-// gets the same id, and so replaces their plan.
+// filePlanID returns the ID under which a scheduled configuration file is stored: the date, followed by a short hash of
+// the author and the file's base name. If an author schedules the same file name for the same date again, the ID is the
+// same, so the new file replaces the old one.
 func filePlanID(on calendar.Date, by, fileName string) string {
 	sum := sha256.Sum256([]byte(by + "\n" + path.Base(fileName)))
 	return fmt.Sprintf("%s-%x", on, sum[:4])
 }
 
-// recording returns a lookup that calls beside, and keeps every file that it finds in the plan. beside may be nil.
+// recording returns a lookup that works like the given one, but also saves each file that it finds in p.Beside. It is
+// used while a district's configuration file is being scheduled. That file refers to other files, such as procedures,
+// which must still be available on the scheduled date. If the given lookup is nil, the result finds no files.
 func (p *Plan) recording(beside source.Lookup) source.Lookup {
 	var mu sync.Mutex // files are compiled in parallel
 	return func(name string) ([]byte, error) {
@@ -138,8 +147,12 @@ func (p *Plan) recording(beside source.Lookup) source.Lookup {
 	}
 }
 
-// addBase adds the district's current file to a plan, and returns that file. It returns ErrConflict if the register
-// has changed since the position at which the plan was checked.
+// addBase saves a district's current configuration in a plan that is being scheduled, as plan.Base, and also returns
+// that configuration. On the scheduled date, only the differences between Base and the plan's file are applied. If the
+// plan has the same calendar as the district, addBase removes it, so that the plan cannot overwrite a newer calendar.
+//
+// The checkedAt parameter is the number of the last configuration record when the plan was validated. If the district
+// has changed since then, addBase returns ErrConflict.
 func (svc *Service) addBase(ctx context.Context, plan *Plan, checkedAt int64) (*organisation.File, error) {
 	base, position, err := svc.CurrentFile(ctx, plan.District)
 	if err != nil {
@@ -157,8 +170,9 @@ func (svc *Service) addBase(ctx context.Context, plan *Plan, checkedAt int64) (*
 	return base, svc.dropUnchangedCalendar(plan, state)
 }
 
-// dropUnchangedCalendar removes the calendar beside a plan's file if the district already has that calendar.
-// Otherwise the plan would, on its date, undo any later edition.
+// dropUnchangedCalendar removes the calendar file from a scheduled configuration change if the district already has an
+// identical calendar. Otherwise the change would, on its date, overwrite any newer calendar that had been loaded in the
+// meantime.
 func (svc *Service) dropUnchangedCalendar(plan *Plan, state *configlog.State) error {
 	kept, err := overridesOf(state)
 	if err != nil {
@@ -178,8 +192,11 @@ func (svc *Service) dropUnchangedCalendar(plan *Plan, state *configlog.State) er
 	return nil
 }
 
-// addRights sets a plan's Author, and its Rights to those districts of its file that the author administers. There
-// may be none, because the operator can name any officer as the author.
+// addRights records who scheduled a configuration change and with what rights, so that the change can be discarded if
+// its author later loses them. It sets plan.Author, and lists in plan.Rights the affected districts that the author
+// administers. If the operator (who runs the server) is the author, addRights does nothing.
+//
+// The list may be empty, because the operator can also schedule a change in the name of any officer.
 func (svc *Service) addRights(ctx context.Context, plan *Plan) error {
 	if plan.By == configlog.CommandLine {
 		return nil
@@ -198,10 +215,11 @@ func (svc *Service) addRights(ctx context.Context, plan *Plan) error {
 	return errmap.Wrap(orgs.err)
 }
 
-// checkPlan applies the changes of a plan to the district's current file, and checks the result. conflicts are those
-// of [Plan.AppliedTo].
+// checkPlan prepares a scheduled configuration change to be applied. It merges the plan's changes into the district's
+// current configuration file, and returns the validated result. The conflicts result describes the settings that
+// somebody else has also changed since the plan was scheduled; see [Plan.AppliedTo].
 func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, conflicts []i18n.Text, err error) {
-	if plan.Base == nil { // the district did not exist, so the file describes all of it
+	if plan.Base == nil { // the district did not exist at scheduling, so there is nothing to merge
 		checked, err := svc.checkFile(ctx, plan.fileWith(plan.File), plan.options(0))
 		return checked, nil, err
 	}
@@ -215,8 +233,9 @@ func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, 
 		return nil, nil, err
 	}
 
-	// A merge has no revision. It gets that of the scheduled file unless the district has reached it meanwhile,
-	// because a lower revision would be refused, whereas a file without one is not.
+	// A file may have a revision number, which keeps an older file from replacing a newer one. The merged file has
+	// none. Copy the scheduled file's revision only if it is higher than the district's, because a lower one would be
+	// refused.
 	revision := source.District(plan.Name, plan.File).Revision
 	state, err := svc.Node.ConfigLogs.Get(ctx, plan.District)
 	if err != nil {
@@ -233,12 +252,16 @@ func (svc *Service) checkPlan(ctx context.Context, plan *Plan) (_ *checkedFile, 
 	return checked, conflicts, nil
 }
 
-// fileWith returns the plan's file with another text.
+// fileWith returns the plan's configuration file with its content replaced by text.
 func (p *Plan) fileWith(text []byte) source.File {
 	return source.File{Name: p.Name, Text: text, Beside: p.lookup}
 }
 
-// options returns how the plan's file is loaded, once it has been merged with the register at a position.
+// options returns the options for loading a scheduled configuration file.
+//
+// If the plan has a Base, its changes were merged into the district's configuration before the load. The position
+// parameter is the number of the last configuration record that this merge saw, so that the load detects a concurrent
+// change. Pass 0 for a preview, or if the plan creates the district.
 func (p *Plan) options(position int64) LoadOptions {
 	opts := LoadOptions{By: p.By, IsAlone: p.IsAlone, Position: position, plannedFor: p.Date()}
 	opts.isMerged = p.Base != nil
@@ -246,16 +269,18 @@ func (p *Plan) options(position int64) LoadOptions {
 	return opts
 }
 
-// lookup finds a file that was beside the plan's file when it was scheduled.
+// lookup returns a supporting file, such as a calendar, that was saved with the plan. It returns nil if there is no
+// such file.
 func (p *Plan) lookup(name string) ([]byte, error) { return p.Beside[name], nil }
 
-// dropIfLapsed removes a plan whose author has lost the right to load it, and reports whether it did.
+// dropIfLapsed discards a scheduled configuration change if its author no longer administers one of the districts in
+// plan.Rights. It reports whether the author has lost such a right.
 func (svc *Service) dropIfLapsed(ctx context.Context, plan *Plan) (bool, error) {
 	orgs := &organisations{service: svc, ctx: ctx}
 	hasLostRight := slices.ContainsFunc(plan.Rights, func(district string) bool {
 		return !orgs.administers(plan.Author.District, plan.Author.Officer, district)
 	})
-	if orgs.err != nil { // a right that could not be read is not lost
+	if orgs.err != nil { // do not mistake a failed read for a lost right
 		return false, errmap.Wrap(orgs.err)
 	}
 
@@ -265,7 +290,8 @@ func (svc *Service) dropIfLapsed(ctx context.Context, plan *Plan) (bool, error) 
 	return true, svc.discard(ctx, plan)
 }
 
-// discard removes a scheduled file that will never be recorded, and says so in the register.
+// discard removes a scheduled configuration file without applying it, and notes in the district's configuration log
+// that the file was discarded.
 func (svc *Service) discard(ctx context.Context, p *Plan) error {
 	if err := svc.recordOmission(ctx, p, nil); err != nil {
 		return err
@@ -273,18 +299,21 @@ func (svc *Service) discard(ctx context.Context, p *Plan) error {
 	return svc.DropPlan(ctx, p, p.By)
 }
 
-// recordOmission records that a scheduled file has yielded in conflicts or, without any, that it was discarded. It
-// records nothing for a district that does not exist yet, or if an earlier attempt or another node has done so since
-// the plan's date began.
+// recordOmission notes in the district's configuration log that a scheduled configuration change was not applied in
+// full. The conflicts parameter lists the settings that were skipped because somebody else had changed them in the
+// meantime. An empty list means that the whole plan was discarded.
+//
+// The call can safely be repeated, because an omission is recorded only once. Nothing is written if the district does
+// not exist yet.
 func (svc *Service) recordOmission(ctx context.Context, plan *Plan, conflicts []i18n.Text) error {
-	// A file that was discarded before its date can be scheduled again under the same id. So a record from before the
-	// date does not count, as it may be about that earlier plan.
+	// Ignore records from before the plan's date. They may concern an earlier plan that had the same ID and was
+	// discarded.
 	isThisOmission := func(rec configlog.Record) bool {
 		return rec.Kind == configlog.OmissionKind && rec.Key == plan.ID && !rec.At.Before(plan.At)
 	}
 
 	return svc.AppendEvidence(ctx, plan.District, plan.By, func(state *configlog.State) ([]configlog.Record, error) {
-		if state.Position == 0 { // a record would create the district
+		if state.Position == 0 { // appending a record would create the district
 			return nil, nil
 		}
 		records, err := svc.Node.ConfigLogs.Records(ctx, plan.District, 0)
@@ -300,14 +329,16 @@ func (svc *Service) recordOmission(ctx context.Context, plan *Plan, conflicts []
 	})
 }
 
-// lapsedText says that the plan was discarded because its author lost the right to load it.
+// lapsedText returns a message saying that the plan was discarded because its author lost the right to load it.
 func (p *Plan) lapsedText() i18n.Text {
 	return i18n.T("the file scheduled for %s has been discarded, because «%s» may no longer load it; if it is still wanted, load it again", p.Date(), p.By)
 }
 
-// dropSuperseded removes and returns the scheduled files that a recorded file supersedes: those of its district up
-// to the time until, and all those of the districts that it continues. The former are overdue, and the latter are for
-// districts that were merged. Neither must take effect unexpectedly at some later time.
+// dropSuperseded is called after a district's configuration file has been applied. It discards and returns the
+// scheduled files that are now obsolete, so that they cannot take effect unexpectedly later. These are:
+//
+//   - the district's own overdue files, meaning those scheduled no later than the until parameter;
+//   - all files scheduled for the districts that were merged into this district.
 func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until time.Time) (dropped []Plan, err error) {
 	for _, update := range append([]configLogUpdate{loaded.configLogUpdate}, loaded.Continued...) {
 		plans, err := svc.Plans(ctx, update.District)
@@ -317,11 +348,13 @@ func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until ti
 
 		isContinued := update.District != loaded.District
 		for _, plan := range plans {
-			// The plans are sorted by time, so the rest of the district's own plans are still to come.
+			// The plans are sorted by time, so none of the district's remaining plans is overdue.
 			if !isContinued && plan.At.After(until) {
 				break
 			}
-			// No file can undo an adoption. That of a continued district is recorded in its successor's register.
+			// A plan with Adoption set is not a file, but a change of procedure version that release 0.4.0 scheduled.
+			// Keep it, because a file cannot undo such a change. If the plan's district was merged, the change is made
+			// in the successor.
 			if plan.Adoption != nil {
 				continue
 			}
@@ -335,13 +368,17 @@ func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until ti
 	return dropped, nil
 }
 
-// warnOfPlan adds a warning about a plan.
+// warnOfPlan adds message to l.Warnings, as a warning about the scheduled file p.
 func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
 	l.Warnings = append(l.Warnings, source.Diagnostic{File: p.Name, Diagnostic: procedure.Diagnostic{Warning: true}, Message: message})
 }
 
-// plansFailedUntil returns now if a district's files that are due cannot be recorded, and otherwise zero. A real load
-// has just tried them. A rehearsal applies no plan, so it has to check them.
+// plansFailedUntil returns the cut-off time for discarding a district's overdue plans (scheduled configuration
+// changes). It is called before a new configuration file is applied, because that file replaces the plans that keep
+// failing. The result is now if the overdue plans may be discarded, and the zero time if they must be kept.
+//
+// A real load has just tried to apply the overdue plans, so any that remain have failed. A dry run has not tried, so it
+// validates the plans instead, and keeps them all if any is valid.
 func (svc *Service) plansFailedUntil(ctx context.Context, district string, now time.Time) (time.Time, error) {
 	if !svc.IsRehearsal {
 		return now, nil
@@ -362,9 +399,15 @@ func (svc *Service) plansFailedUntil(ctx context.Context, district string, now t
 	return now, nil
 }
 
-// reviewPlans follows the recording of a file. It drops the plans that the file has superseded, the district's plans
-// whose author has lost the right to load them, and its damaged ones whose date has come. It adds a warning to loaded
-// for each. failedUntil is what plansFailedUntil gave before the recording.
+// reviewPlans cleans up a district's plans (scheduled configuration changes) after a new configuration file has been
+// applied. It discards the following plans, and adds a warning for each to the load's result:
+//
+//   - damaged plans whose date has come;
+//   - plans that were due at or before failedUntil, but could not be applied;
+//   - plans of districts that have been merged into this district;
+//   - plans whose author has lost the right to apply them.
+//
+// The caller must get failedUntil from plansFailedUntil before applying the file.
 func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, failedUntil, now time.Time) error {
 	damaged, err := svc.dropDamagedPlans(ctx, loaded.District, now)
 	if err != nil {
@@ -400,11 +443,15 @@ func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, failedUntil
 	return nil
 }
 
-// previewPlans applies a district's files that are scheduled after now to a file, in the order of their dates, and
-// writes nothing. It adds a warning to loaded for each that could not be recorded, or that conflicts with this load.
+// previewPlans checks whether a district's future plans (scheduled configuration changes) still fit after a new
+// configuration file is loaded or scheduled. It applies the plans in date order, in memory only. Each plan that would
+// fail, or that conflicts with the new file, adds a warning to the load's result.
 //
-// before is the district's file without this load, or nil. added, which may be nil, is a plan that is about to be
-// stored; if other files are scheduled, previewPlans sets its Overrides.
+// The file parameter is the configuration from which the preview starts, and includes the new file if that has been
+// applied already. The before parameter is the configuration without the new file, or nil if that is unknown.
+//
+// If the new file is being scheduled, the added parameter is its plan; otherwise it is nil. If there are other future
+// plans, the added plan is previewed with them, and its conflicts with the earlier ones are saved in added.Overrides.
 func (svc *Service) previewPlans(
 	ctx context.Context, loaded *Loaded, before, file *organisation.File, added *Plan, now time.Time,
 ) error {
@@ -415,34 +462,36 @@ func (svc *Service) previewPlans(
 
 	isAdded := func(plan *Plan) bool { return added != nil && plan.ID == added.ID }
 	plans = slices.DeleteFunc(plans, func(plan Plan) bool {
-		// Files that are due are left to ApplyPlans and reviewPlans.
+		// Skip the plans that are already due, because ApplyPlans and reviewPlans handle them. A plan with Adoption set
+		// comes from release 0.4.0, and has no file to preview.
 		isFutureFile := plan.Adoption == nil && plan.At.After(now)
-		return !isFutureFile || isAdded(&plan) // added replaces a stored plan with its id
+		return !isFutureFile || isAdded(&plan) // added replaces any stored plan with the same ID
 	})
-	if added != nil && len(plans) > 0 { // alone, it has just been checked
+	if added != nil && len(plans) > 0 { // if added is the only plan, the caller has already validated it
 		plans = append(plans, *added)
-		// An id begins with the date, so this puts added in its place among the others.
+		// An ID begins with the date, so sorting by ID puts the plans in date order.
 		slices.SortFunc(plans, func(a, b Plan) int { return cmp.Compare(a.ID, b.ID) })
 	}
 
-	// Each stored plan is also applied to before, if there is one, which tells new conflicts from old ones. The author
-	// is warned of an old conflict again only if this load changes the thing that it is about.
+	// Also apply each stored plan to the old configuration, to tell new conflicts from those that existed already. Warn
+	// about an existing conflict only if the new file changes the setting concerned.
 	for i := range plans {
 		plan := &plans[i]
-		var known []i18n.Text // the conflicts that exist without this load, in things that it leaves alone
+		var known []i18n.Text // old conflicts, in settings that the new file does not change
 		if isAdded(plan) {
-			// The author is warned below of the conflicts with earlier files, so the plan may prevail in them.
+			// A plan wins the conflicts of which its author was warned, and Overrides lists those. The warning for
+			// these conflicts is added below.
 			plan = added
-			_, plan.Overrides, _ = plan.AppliedTo(file) // previewPlan meets the same error
+			_, plan.Overrides, _ = plan.AppliedTo(file) // previewPlan returns the same error below
 		} else if before != nil {
 			changed := organisation.Differences(reparsed(file), reparsed(before))
-			before, known, _ = plan.AppliedTo(before) // after an error, no conflict of a later plan counts as known
+			before, known, _ = plan.AppliedTo(before) // after an error, all conflicts of later plans count as new
 			known = without(known, changed)
 		}
 
 		next, conflicts, err := svc.previewPlan(ctx, plan, file)
-		// A scheduled file that no longer fits does not stop this load. It would not be recorded on its date either,
-		// so the later plans are previewed without it.
+		// A plan that has become invalid does not stop this load. It would not be applied on its date either, so
+		// preview the later plans without it.
 		if isRefusedFile(err) {
 			warning := i18n.T(
 				"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v",
@@ -460,12 +509,15 @@ func (svc *Service) previewPlans(
 	return nil
 }
 
-// isRefusedFile reports whether err says that a district file cannot be recorded, and not that the store has failed.
+// isRefusedFile reports whether err means that a district's configuration file was rejected, as opposed to a failure of
+// the store.
 func isRefusedFile(err error) bool {
 	return errors.Is(err, errs.ErrInvalid) || errors.Is(err, errs.ErrDenied) || errors.Is(err, errs.ErrConflict)
 }
 
-// warnOfNewConflicts adds a warning if a plan has conflicts besides the known ones, and says which side will prevail.
+// warnOfNewConflicts warns that a scheduled configuration change modifies the same settings as a change that takes
+// effect earlier. The warning says which change will win. The conflicts parameter describes those settings. The known
+// parameter lists the conflicts that are not new, and that therefore need no warning.
 func (l *Loaded) warnOfNewConflicts(plan *Plan, conflicts, known []i18n.Text) {
 	fresh := without(conflicts, known)
 	if len(fresh) == 0 {
@@ -481,11 +533,15 @@ func (l *Loaded) warnOfNewConflicts(plan *Plan, conflicts, known []i18n.Text) {
 	l.warnOfPlan(plan, warning)
 }
 
-// AppliedTo returns what a scheduled file makes of a district's file, and where it conflicts with the changes that
-// were made since it was scheduled. In a conflict it overwrites no value, unless its author was warned of every
-// conflict. The result may have errors of its own.
+// AppliedTo merges a scheduled change into a district's configuration file, and returns the merged file without
+// validating it. The change is the difference between p.Base, the district's file at the time of scheduling, and
+// p.File.
+//
+// The conflicts result describes the settings that somebody else has also changed since the plan was scheduled. If the
+// plan's author was warned of every conflict when scheduling it, the plan's values win. Otherwise the other change's
+// values win, although anything that the plan removes is still removed.
 func (p *Plan) AppliedTo(before *organisation.File) (after *organisation.File, conflicts []i18n.Text, err error) {
-	if p.Base == nil { // the district did not exist, so the file describes all of it
+	if p.Base == nil { // the district did not exist at scheduling, so there is nothing to merge
 		return source.District(p.Name, p.File).File, nil, nil
 	}
 
@@ -497,8 +553,9 @@ func (p *Plan) AppliedTo(before *organisation.File) (after *organisation.File, c
 	return mergeFiles(organisation.MergeYielding, p.Base, p.File, current)
 }
 
-// mergeFiles applies merge and [organisation.Conflicts] to three texts. Parsing all three makes equal values look
-// alike. It returns the conflicts even if merge fails.
+// mergeFiles does a three-way merge of a district's configuration file, using the given merge function. It also returns
+// the conflicts, even if the merge fails. The three versions are passed as text and parsed here, so that equal values
+// have the same representation in all of them.
 func mergeFiles(
 	merge func(base, edited, current *organisation.File) (*organisation.File, error),
 	baseText, editedText, currentText []byte,
@@ -515,22 +572,24 @@ func mergeFiles(
 	return merged, conflicts, nil
 }
 
-// overrides reports whether the plan's author was warned of all the conflicts.
+// overrides reports whether the scheduled change p wins the given merge conflicts. It wins if its author was warned of
+// all of them when scheduling it. The result is true if there are no conflicts.
 func (p *Plan) overrides(conflicts []i18n.Text) bool {
 	return len(without(conflicts, p.Overrides)) == 0
 }
 
-// without returns a copy of things that lacks the others.
+// without returns a copy of things from which every element of others has been removed.
 func without(things, others []i18n.Text) []i18n.Text {
 	return slices.DeleteFunc(slices.Clone(things), func(thing i18n.Text) bool { return slices.Contains(others, thing) })
 }
 
-// reparsed returns a copy of a file in which equal values look alike.
+// reparsed returns a normalised copy of f, made by formatting and parsing it, so that equal values compare as equal.
 func reparsed(f *organisation.File) *organisation.File {
 	return source.District("", source.FormatDistrict(f)).File
 }
 
-// previewPlan is [Plan.AppliedTo] that also checks the result.
+// previewPlan merges a scheduled configuration change into a district's configuration file, as [Plan.AppliedTo] does,
+// and then validates the result. It writes nothing to the store.
 func (svc *Service) previewPlan(
 	ctx context.Context, plan *Plan, before *organisation.File,
 ) (after *organisation.File, conflicts []i18n.Text, err error) {
@@ -540,8 +599,9 @@ func (svc *Service) previewPlan(
 	}
 	text := source.FormatDistrict(after)
 
-	// If an earlier change removes a unit, the register has yet to learn who succeeds it. Then only the file
-	// itself can be checked. state is nil for a district that so far has only scheduled files.
+	// The result is best validated by a dry run, which starts from today's configuration log. That is impossible if an
+	// earlier plan removes a unit, because today's log does not say which unit takes over. In that case, validate the
+	// file by itself. The state is nil if the district does not exist yet.
 	state := svc.Node.ConfigLogs.Cached(plan.District)
 	isRemoved := func(u organisation.Unit) bool { return before.Unit(u.ID) == nil }
 	if state != nil && slices.ContainsFunc(state.Timeline.Latest().Units(), isRemoved) {

@@ -16,20 +16,24 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// forgetInPlans erases an officer's personal values from the plans of a lineage, whose districts are logs, and from
-// any other plan that continues district and keeps the officer. It reports whether a plan had any such values.
+// forgetInPlans erases an officer's personal data from plans (scheduled configuration changes), and reports whether it
+// found any. The logs parameter lists the officer's district and the districts that were merged into it. The by
+// parameter is the author of the erasure.
+//
+// It cleans the plans of all those districts. It also cleans another district's plan if that plan will absorb the
+// officer's district and keep the officer on the staff.
 func (svc *Service) forgetInPlans(
 	ctx context.Context, district string, logs []string, officer, by string,
 ) (found bool, err error) {
-	svc.names.Delete(district) // another engine may have changed the name
+	svc.names.Delete(district) // drop the cached names, because another engine may have changed them
 	names, err := svc.DisplayNames(ctx, district)
 	if err != nil {
 		return false, err
 	}
 
-	// A plan that continues the district is stored under its own district, so the plans of all districts are read.
-	// Those outside the lineage need not answer, or an outage anywhere would block the erasure. The price is that the
-	// plan of a future successor keeps the name if that district does not answer.
+	// Read the plans of all districts, because a plan for a merger is stored under the successor district. Fail only if
+	// one of the officer's own districts is unreachable, so that an outage elsewhere does not block the erasure. The
+	// cost is that the name stays in the plan of a future successor that is unreachable now.
 	plans, readErr := svc.UncheckedPlans(ctx, "")
 	missing, err := directory.Missing(readErr)
 	if err != nil {
@@ -41,7 +45,7 @@ func (svc *Service) forgetInPlans(
 	}
 
 	for _, plan := range plans {
-		// In any other lineage, the same id belongs to somebody else.
+		// In an unrelated district, the same officer ID belongs to somebody else.
 		concernsOfficer := isInLineage(plan.District) || plan.takesOver(district, officer, names.Officers[officer])
 		if !concernsOfficer {
 			continue
@@ -59,11 +63,12 @@ func (svc *Service) forgetInPlans(
 	return found, nil
 }
 
-// putErased stores an unchecked plan from which personal values were erased. If the plan did not match the register
-// when it was read, it gets no new commitment.
+// putErased stores a plan (a scheduled configuration change) after personal data has been erased from it. It records
+// the plan's new digest in the configuration log. A plan that had been tampered with gets no new digest, because that
+// would make it look genuine.
 //
-// The new salt is the hash of the old one, which is thereby erased. So an erasure that was interrupted after its
-// commitment writes the matching item when it is repeated.
+// The plan gets a new salt, so that its old digest cannot reveal the erased data. The new salt is the hash of the old
+// salt, and not random. Repeating an interrupted erasure therefore produces the same digest again.
 func (svc *Service) putErased(ctx context.Context, plan Plan, by string) error {
 	salt := sha256.Sum256(plan.Salt)
 	plan.Salt = salt[:]
@@ -78,10 +83,11 @@ func (svc *Service) putErased(ctx context.Context, plan Plan, by string) error {
 	return svc.ReplacePlans(ctx, nil, genuine, by)
 }
 
-// takesOver reports whether the plan's district is going to continue a district, and to keep an officer of that
-// district. It compares the names, because a merger may give the id of a forgotten officer to somebody else.
+// takesOver reports whether a scheduled merger would move an officer into the plan's district. That is so if the plan
+// absorbs the given district and still lists the officer. The name in the plan must match person.Name, because a merger
+// may give the same officer ID to somebody else.
 func (p *Plan) takesOver(district, officer string, person organisation.Person) bool {
-	if !bytes.Contains(p.File, []byte(district)) { // most plans need not be parsed
+	if !bytes.Contains(p.File, []byte(district)) { // a cheap check, so that most plans need not be parsed
 		return false
 	}
 
@@ -92,10 +98,13 @@ func (p *Plan) takesOver(district, officer string, person organisation.Person) b
 	return i18n.Fold(file.People()[officer].Name) == i18n.Fold(person.Name)
 }
 
-// forget erases an officer's personal values from the plan, and reports whether it had any. The officer
-// keeps the posts that the plan gives them. stored are the people whose names the district has now.
+// forget erases an officer's personal data from a plan (a scheduled configuration change), in memory, and reports
+// whether the plan had any. The officer keeps the roles that the plan assigns. The stored parameter holds the current
+// names of the district's officers, by ID.
 func (p *Plan) forget(officer string, stored map[string]organisation.Person) (found bool) {
-	// The descriptions in Changes may call the officer by the stored name, or by the name in either file.
+	// The plan has two configuration files: File is the scheduled one, and Base is the district's file at the time of
+	// scheduling. Erase the officer from both. Also collect the names in them, because the descriptions in Changes may
+	// use those names or the stored ones.
 	known := []map[string]organisation.Person{stored}
 	for _, text := range []*[]byte{&p.File, &p.Base} {
 		file := source.District(p.Name, *text).File // a nil Base gives an empty file
@@ -104,7 +113,7 @@ func (p *Plan) forget(officer string, stored map[string]organisation.Person) (fo
 
 		if people[officer] != (organisation.Person{}) {
 			file.SetPerson(officer, organisation.Person{})
-			*text = source.FormatDistrict(file) // this also drops comments, which may name the officer
+			*text = source.FormatDistrict(file) // reformatting also drops YAML comments, which may name the officer
 			found = true
 		}
 	}
@@ -120,13 +129,16 @@ func (p *Plan) forget(officer string, stored map[string]organisation.Person) (fo
 	return found
 }
 
-// quotesListedName reports whether a plan of 0.4.0 describes a change of the key listed_as. The description is
-// personal, and the change no longer takes place.
+// quotesListedName reports whether change is a description, written by release 0.4.0, of a change to an officer's
+// listed_as key. Such a description contains a personal name. It can be deleted, because that change is no longer
+// applied.
 func quotesListedName(change i18n.Text) bool { return strings.Contains(change.EN, " in lists: «") }
 
-// nameEraser returns a replacer for descriptions of changes. It replaces each name that an officer has
-// in known with the officer's id, and keeps the longer names of other people that contain it. A name that
-// the officer shares with somebody else becomes an ellipsis, because the text may mean either of them.
+// nameEraser returns a replacer that removes an officer's name from text by substituting the officer's ID. Each map in
+// known gives people's names by ID, and the officer may have a different name in each.
+//
+// Other people's names are preserved, even if they contain the officer's name: erasing "Lan" leaves "Lan Anh" alone. A
+// name that the officer shares with somebody else becomes "…", because the text could mean either person.
 func nameEraser(officer string, known []map[string]organisation.Person) *strings.Replacer {
 	replacements := map[string]string{}
 	for _, people := range known {
@@ -141,9 +153,9 @@ func nameEraser(officer string, known []map[string]organisation.Person) *strings
 			replacements[person.Name] = replacement
 		}
 	}
-	delete(replacements, "") // people without a name add the empty string, which would match at every position
+	delete(replacements, "") // the empty name would match at every position
 
-	// A replacer tries its pairs in order. In descending order, a name comes before its prefixes.
+	// A Replacer tries its pairs in order. Sort in descending order, so that a name comes before its prefixes.
 	var pairs []string
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(replacements))) {
 		pairs = append(pairs, name, replacements[name])

@@ -9,28 +9,33 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Post says which kinds of post an officer has in a district. The zero value is no post.
+// Post summarises the kinds of role that an officer has in a district, for access checks. The zero value means no role.
 type Post struct {
-	// Officer is the id of the officer.
+	// Officer is the officer's ID.
 	Officer string
-	// Organisation is the organisation of the district, or nil if the officer belongs to another district.
+	// Organisation holds the district's units and staff. It is nil if the officer belongs to another district.
 	Organisation *organisation.View
-	// IsOfficer reports a role other than auditor and administrator, and IsHead that the officer heads a unit.
-	// IsAuditor and IsAdministrator also apply to a delegate.
+	// IsOfficer is true if the officer has a role other than auditor or administrator. IsHead is true if the officer
+	// heads a unit. IsAuditor and IsAdministrator are also true for an officer of another district to whom that role is
+	// delegated.
 	IsOfficer, IsHead, IsAuditor, IsAdministrator bool
 }
 
-// PostOf returns the post that an officer of the district own has in a district, as of the service's time. It
-// returns ErrNotFound if own is unknown. An unknown district is an ErrNotFound only for an officer who could be a
-// delegate there; any other officer simply has no post.
+// PostOf returns the kinds of role that an officer has in the given district. The own parameter is the officer's home
+// district. In any other district, the officer can only be an auditor or administrator, and only if that district has
+// delegated the role.
+//
+// PostOf returns ErrNotFound if the home district is unknown. It reads the other district only for an auditor or
+// administrator, so only they get ErrNotFound if that district is unknown.
 func (svc *Service) PostOf(ctx context.Context, own, officer, district string) (Post, error) {
 	home, org, err := svc.LineageOf(ctx, own)
 	if err != nil {
 		return Post{}, err
 	}
 
-	// Only a delegate has a post in another lineage, so its register is not read for anybody else. home differs from
-	// own after a merger. own is then one of the districts that home continues, so testing for it is only a shortcut.
+	// Only an auditor or administrator can have a role in another district, so do not read that district for anybody
+	// else. A lineage is a group of districts that have been merged, and counts as one district. The variable home
+	// names the district that now does the work of the officer's lineage.
 	isOwnLineage := district == home || district == own || slices.Contains(org.Continues(), district)
 	if !isOwnLineage && !MayBeDelegate(org, officer) {
 		return Post{Officer: officer}, nil
@@ -46,8 +51,9 @@ func (svc *Service) PostOf(ctx context.Context, own, officer, district string) (
 	return homePost(org, officer), nil
 }
 
-// homePost returns the post that an officer has in the organisation of their own lineage. Auditors and administrators
-// oversee the district and do not work on its cases, so those two roles alone do not set IsOfficer.
+// homePost returns the kinds of role that an officer has in org, the organisation of the officer's own district.
+// Auditors and administrators oversee the district and do not work on its cases, so those two roles do not set
+// IsOfficer.
 func homePost(org *organisation.View, officer string) Post {
 	post := Post{Officer: officer, Organisation: org}
 	for _, unit := range org.Units() {
@@ -72,7 +78,8 @@ func homePost(org *organisation.View, officer string) Post {
 	return post
 }
 
-// ListsOfficer reports whether any of some districts lists an officer, with or without a role.
+// ListsOfficer reports whether the officer is a member or the head of a unit in any of the given districts. The officer
+// need not have a role.
 func (svc *Service) ListsOfficer(ctx context.Context, districts []string, officer string) (bool, error) {
 	hasOfficer := func(u organisation.Unit) bool { return u.Head == officer || u.ListsOfficer(officer) }
 

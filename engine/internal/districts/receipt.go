@@ -11,8 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// VersionToMigrateTo returns the version that an open case must take in order to count from a receipt, or nil if it
-// keeps its own. It does not return to a version from which it was migrated, and it stays confidential.
+// VersionToMigrateTo is called when the time at which an application was received is corrected. A case runs under the
+// procedure version that applied at that time, so the open case may have to migrate. The state parameter is the
+// configuration log of the case's district.
+//
+// It returns the new version, or nil if the case should keep its version. A case never returns to a version that it was
+// migrated from, and never goes from a confidential version to a non-confidential one.
 func (svc *Service) VersionToMigrateTo(
 	ctx context.Context, state *configlog.State, c *casefile.Case, receipt time.Time,
 ) (*procedure.Machine, error) {
@@ -20,15 +24,15 @@ func (svc *Service) VersionToMigrateTo(
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
-	if target == nil || target.Version == c.Version { // without a version for that receipt, the case keeps its own
+	if target == nil || target.Version == c.Version { // no version applied at that time, or c already has it
 		return nil, nil
 	}
-	// The case was migrated away from that version for a reason, which the date of its receipt must not undo.
+	// The case was deliberately migrated away from that version, and a corrected time of receipt must not undo that.
 	if hasLeftIt := slices.Contains(c.Former, target.RulesHash); hasLeftIt {
 		return nil, nil
 	}
 
-	// A version that is not confidential would show the case to more people, and a migration to it is refused.
+	// A migration from a confidential to a non-confidential version is refused, because more people would see the case.
 	own, err := svc.Procedure(ctx, c.Procedure, c.Version)
 	if err != nil {
 		return nil, err

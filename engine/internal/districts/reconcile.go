@@ -16,15 +16,19 @@ import (
 )
 
 const (
-	// parallelDistricts is how many districts are reconciled at once. Each write waits until no node relies on the
-	// district's old register.
+	// parallelDistricts is how many districts are reconciled at once. Parallelism helps because each write waits until
+	// no node relies on the district's old configuration log.
 	parallelDistricts = 8
-	// catchUpTimeout is the longest that a command waits for its district to be reconciled.
+	// catchUpTimeout is the longest that a command waits for its district's configuration to be brought up to date.
 	catchUpTimeout = 3 * time.Second
 )
 
-// Reconcile makes the registers of a lineage agree with its standard, in one transaction each, and corrects its cases.
-// It is idempotent, and any number of nodes may call it at once.
+// Reconcile brings a district up to date with the calendar, procedure versions and other configuration that are
+// prescribed for it. They are prescribed by its province, or by the district's own schedule if it is independent.
+// Reconcile appends any differences to the district's configuration log, and then applies them to the district's cases.
+//
+// Districts that were merged into this district are updated too, each in its own transaction. Reconcile is idempotent,
+// and any number of nodes may call it at once.
 func (svc *Service) Reconcile(ctx context.Context, district string) error {
 	logs, err := svc.Logs(ctx, district)
 	if err != nil {
@@ -48,10 +52,14 @@ func (svc *Service) Reconcile(ctx context.Context, district string) error {
 	return nil
 }
 
-// differences returns a function that gives the [Difference] between a register and its current standard.
+// differences returns a callback for [Service.AppendToConfigLog] that brings a district up to date with its standard.
+// The standard is the calendar and the procedure versions that are prescribed for the district, for example by its
+// province. The callback rereads the standard, and returns the configuration records that the district lacks; see
+// [Difference].
 func (svc *Service) differences(ctx context.Context) func(*configlog.State, time.Time) ([]configlog.Record, error) {
 	return func(state *configlog.State, now time.Time) ([]configlog.Record, error) {
-		// The keeper is read after the district, so a slow node cannot replace a copy with an older one.
+		// The district's log has been read already. Read the standard afterwards, so that it is at least as new as the
+		// district's copy. Otherwise a slow node could replace that copy with an older one.
 		standardOwner, err := svc.standardOwnerOf(ctx, state, svc.Node.ConfigLogs.Refresh)
 		if standardOwner == nil {
 			return nil, err
@@ -60,8 +68,12 @@ func (svc *Service) differences(ctx context.Context) func(*configlog.State, time
 	}
 }
 
-// standardOwnerOf returns the register with a district's standard, and waits at most a second for it. It returns nil if the
-// two are not in the same database, as after a move.
+// standardOwnerOf returns the configuration log that holds a district's standard: the calendar and procedure versions
+// that are prescribed for it. For a member of a province, that is the province's log. An independent district uses its
+// own log or, after a merger, its successor's. The read function fetches another district's log, and gets a timeout of
+// one second.
+//
+// The result is nil if the two districts are not in the same database, as after a relocation.
 func (svc *Service) standardOwnerOf(
 	ctx context.Context, district *configlog.State, read directory.ConfigLogReader,
 ) (*configlog.State, error) {
@@ -82,14 +94,20 @@ func (svc *Service) standardOwnerOf(
 	}
 
 	if district.Timeline.Latest().Membership() != nil && standardOwner.Timeline.Latest().Wards() == nil {
-		return nil, nil // a district of this database merely has the id of the province
+		return nil, nil // an unrelated district in this database happens to have the province's ID
 	}
 	return standardOwner, nil
 }
 
-// CatchUp reconciles a district if it is behind, and returns the time from which a command sees the result. A district
-// that is not behind costs one read, that of its keeper. After a failure it works on with its copy; the background job
-// reports the cause.
+// CatchUp updates a district's copy of its standard: the calendar and procedure versions that are prescribed for it,
+// for example by its province. It appends any missing records to the district's configuration log. It is called before
+// a command runs, so that the command sees current configuration.
+//
+// It returns the time that the command should use. That is now, or just after the new records if that is later, because
+// a record takes effect only after its own time.
+//
+// If the district is up to date, the cost is one read of the standard. On an error CatchUp returns now, and the
+// district keeps working with its old configuration. The background job [Service.ReconcileDue] reports the cause.
 func (svc *Service) CatchUp(ctx context.Context, district string, now time.Time) time.Time {
 	read := svc.Node.ConfigLogs.Get
 	if cached := svc.Node.ConfigLogs.Cached(district); cached != nil && cached.StandardOwner() == district {
@@ -117,8 +135,9 @@ func (svc *Service) CatchUp(ctx context.Context, district string, now time.Time)
 	return calendar.Later(now, state.ChangedAt.Add(calendar.Tick))
 }
 
-// catchUpLineage is CatchUp for every register that a file concerns. A merger would otherwise keep what a continued
-// district has missed, as if that were a past of its own.
+// catchUpLineage is called before a district's configuration file is applied. It brings the district, and every
+// district merged into it, up to date with shared configuration such as their province's. A merger keeps each
+// district's past as it is, so changes that had not been copied by then would be missing from that past.
 func (svc *Service) catchUpLineage(ctx context.Context, file *organisation.File, now time.Time) {
 	orgs := &organisations{service: svc, ctx: ctx}
 	for _, district := range append([]string{file.District}, orgs.allContinued(file)...) {
@@ -126,11 +145,12 @@ func (svc *Service) catchUpLineage(ctx context.Context, file *organisation.File,
 	}
 }
 
-// ReconcileEach reconciles some districts. One that fails does not stop the others. done gets the result of each, and
-// is never called concurrently.
+// ReconcileEach calls [Service.Reconcile] for each of the districts, several at a time, and waits for all of them. A
+// failure in one district does not stop the others. It calls done with the result for each district. The calls of done
+// are never concurrent.
 func (svc *Service) ReconcileEach(ctx context.Context, districts []string, done func(district string, err error)) {
 	limit := parallelDistricts
-	if svc.IsVirtual { // each record moves a virtual clock, so parallel writes would have other times in each run
+	if svc.IsVirtual { // each record advances a virtual clock, so parallel writes would get different times in each run
 		limit = 1
 	}
 
@@ -143,8 +163,9 @@ func (svc *Service) ReconcileEach(ctx context.Context, districts []string, done 
 	})
 }
 
-// reconcileAll reconciles every district that answers and is behind, and notes when to look again. It reads only the
-// metadata of the others.
+// reconcileAll updates every reachable district that has yet to copy a change to shared configuration, such as its
+// province's calendar. For districts that are up to date, it reads only the metadata. It sets svc.nextReconcile to the
+// time of the next check, and returns the joined errors of the districts that failed.
 func (svc *Service) reconcileAll(ctx context.Context, now time.Time) error {
 	behind, next, err := svc.Behind(ctx, now)
 	if err != nil {
@@ -162,14 +183,15 @@ func (svc *Service) reconcileAll(ctx context.Context, now time.Time) error {
 	return failures.Join()
 }
 
-// Members returns the ids of a province's members that answer.
+// Members returns the IDs of a province's members, the districts that follow the province's shared configuration. It
+// omits districts that cannot be read, were merged into another district, or were relocated to another database.
 func (svc *Service) Members(ctx context.Context, province string) (ids []string, err error) {
 	logs, err := svc.Node.Districts.Logs(ctx)
 	if _, err := directory.Missing(err); err != nil {
 		return nil, errmap.Wrap(err)
 	}
 
-	all, _ := svc.ListMetadata(ctx, logs) // the work on cases reports a damaged register
+	all, _ := svc.ListMetadata(ctx, logs) // skip a damaged log; work on its district's cases reports the error
 	for _, meta := range all {
 		if meta.IsMember && meta.Province == province && meta.ContinuedBy == "" && !meta.HasLeft {
 			ids = append(ids, meta.District)
@@ -178,7 +200,9 @@ func (svc *Service) Members(ctx context.Context, province string) (ids []string,
 	return ids, nil
 }
 
-// reconcileMembers reconciles the members of a province. done, if not nil, is as in [Service.ReconcileEach].
+// reconcileMembers copies a province's shared configuration into each of its member districts, and returns the joined
+// errors of the members that failed. If done is not nil, it is called with the result for each member, never
+// concurrently.
 func (svc *Service) reconcileMembers(ctx context.Context, province string, done func(string, error)) error {
 	members, err := svc.Members(ctx, province)
 	if err != nil {
@@ -197,14 +221,17 @@ func (svc *Service) reconcileMembers(ctx context.Context, province string, done 
 	return failures.Join()
 }
 
-// Behind returns the districts that are behind their standard, and the next time at which a copy expires, or zero. It
-// leaves out the districts that cannot be read, and their members.
+// Behind returns the districts that have yet to copy a change to shared configuration, such as their province's
+// calendar. It also returns the next time at which a scheduled change will put another district out of date, or the
+// zero time if there is none.
+//
+// A district is omitted if it cannot be read, or if its province cannot be read.
 func (svc *Service) Behind(ctx context.Context, now time.Time) (behind []string, next time.Time, err error) {
 	logs, err := svc.Node.Districts.Logs(ctx)
 	if _, err := directory.Missing(err); err != nil {
 		return nil, time.Time{}, errmap.Wrap(err)
 	}
-	all, _ := svc.ListMetadata(ctx, logs) // the work on cases reports a damaged register
+	all, _ := svc.ListMetadata(ctx, logs) // skip a damaged log; work on its district's cases reports the error
 
 	byID := map[string]*configlog.Metadata{}
 	for _, meta := range all {
@@ -223,12 +250,16 @@ func (svc *Service) Behind(ctx context.Context, now time.Time) (behind []string,
 	return behind, next, nil
 }
 
-// ReconcileDue is the background job by which a district catches up after an outage, an interrupted rollout, or the
-// date of an adoption.
+// ReconcileDue is the background job that keeps districts up to date with shared configuration, such as their
+// province's. A district can fall behind after an outage or an interrupted rollout, or when the date of a scheduled
+// procedure version arrives.
+//
+// On a real clock, the job does nothing before svc.nextReconcile. It never asks the scheduler to run it again at once,
+// so the first result is always false.
 func (svc *Service) ReconcileDue(ctx context.Context) (again bool, err error) {
 	now, err := svc.Node.Clock.Now(ctx)
 	if err != nil {
-		return false, nil // the node reports a failing clock
+		return false, nil // the node already reports a failing clock
 	}
 	if !svc.IsVirtual && now.UnixMicro() < svc.nextReconcile.Load() {
 		return false, nil

@@ -10,10 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// renamedRole is a role that some shipped procedures had up to release 0.5.0.
+// renamedRole describes a role that some built-in procedures had up to release 0.5.0, and the roles that have replaced
+// it. It lets old district configuration files work with the current procedures.
 type renamedRole struct {
 	former     string
-	successors []string // none if each case now chooses a district instead
+	successors []string // the new roles; nil if an officer now chooses a district in each case instead
 	procedures []string
 }
 
@@ -35,9 +36,12 @@ var renamedRoles = []renamedRole{
 	{"supporter", []string{"officer@phoi_hop"}, []string{"assigned-task", "task-opinion"}},
 }
 
-// followRenamedRoles lets a file that was written for the former roles run today's shipped procedures, as it must in a
-// new database. It returns a warning for each role that it replaces. known are all versions whose roles the file may
-// name.
+// followRenamedRoles updates a district's configuration file that still uses role names from release 0.5.0 or earlier.
+// This lets the file run the current versions of the shipped procedures, as it must in a new database. The file is
+// modified in memory, and the result has a warning for each role that was replaced.
+//
+// The known parameter lists all procedure versions whose roles the file may use. An old role is removed from the file
+// only if none of those versions has it.
 func (file *checkedFile) followRenamedRoles(known []*procedure.Machine) (warnings source.Diagnostics) {
 	for _, renamed := range renamedRoles {
 		if !renamed.isNamedIn(file.File) {
@@ -65,8 +69,12 @@ func (file *checkedFile) followRenamedRoles(known []*procedure.Machine) (warning
 	return warnings
 }
 
-// InheritedBindings returns the units that a standard, which may be nil, gives to the former roles of a shipped
-// procedure, under the bodies that have replaced them. The standard has already said where that work is done.
+// InheritedBindings suggests units for a procedure's new roles, based on the old roles that they replace. It is for
+// built-in procedures whose roles were renamed after release 0.5.0. The wards parameter holds a province's role
+// assignments for its local districts; if it is nil, so is the result.
+//
+// The map is keyed by body: the department that follows "@" in a role's name. For example, "officer@van_phong" replaces
+// "civil_status", so the key "van_phong" gets the units of "civil_status".
 func InheritedBindings(wards *organisation.Wards, m *procedure.Machine) map[string][]string {
 	if wards == nil {
 		return nil
@@ -87,7 +95,8 @@ func InheritedBindings(wards *organisation.Wards, m *procedure.Machine) map[stri
 	return inherited
 }
 
-// isNamedIn reports whether a file has the former role, even if only in the bindings of one procedure.
+// isNamedIn reports whether a district's configuration file still uses a renamed role's old name. The file may give the
+// role to an officer, or assign it to a unit for some or all procedures.
 func (r renamedRole) isNamedIn(file *organisation.File) bool {
 	roles := rolesInFile(file)
 	for _, entry := range file.Procedures {
@@ -98,7 +107,8 @@ func (r renamedRole) isNamedIn(file *organisation.File) bool {
 	return slices.Contains(roles, r.former)
 }
 
-// advice tells the author of a file what to do about the former role.
+// advice returns the warning for a district's configuration file that still uses a renamed role's old name. The warning
+// tells the author what to write instead.
 func (r renamedRole) advice() i18n.Text {
 	if r.successors == nil {
 		return i18n.T("the shipped procedures no longer have «%s», because an officer chooses the district in each case; remove it from this file",
@@ -108,7 +118,8 @@ func (r renamedRole) advice() i18n.Text {
 		strings.Join(r.successors, ", "), r.former)
 }
 
-// appliesTo reports whether a version, which may be nil, has the successors in place of the former role.
+// appliesTo reports whether a procedure version has the renamed role's successors in place of the old role. It returns
+// false for a version from before the renaming, for a procedure that the renaming does not concern, and for nil.
 func (r renamedRole) appliesTo(m *procedure.Machine) bool {
 	if m == nil || !slices.Contains(r.procedures, m.Name) {
 		return false
@@ -117,8 +128,12 @@ func (r renamedRole) appliesTo(m *procedure.Machine) bool {
 	return m.Role(r.former) == nil && hasSuccessors
 }
 
-// passOn gives the units and holders of the former role to its successors in one procedure. It skips a successor that
-// the file binds itself, so that nobody becomes a signer of other procedures. It reports whether it changed the file.
+// passOn upgrades a district's configuration file that uses a role which has been renamed. It gives the new roles
+// (r.successors) the units and officers of the old role (r.former), and reports whether it changed the file. The units
+// are assigned for only one procedure, whose section of the file is the entry parameter.
+//
+// A new role is skipped if the file already assigns units to it, or to its body (the department after "@" in its name).
+// Otherwise the old role's officers could gain a role, such as signer, in other procedures too.
 func (r renamedRole) passOn(file *organisation.File, entry *organisation.Procedure) (isChanged bool) {
 	unitsOf := func(role string) []string {
 		for _, binding := range slices.Concat(entry.Roles, file.Roles) {
@@ -146,7 +161,8 @@ func (r renamedRole) passOn(file *organisation.File, entry *organisation.Procedu
 	return isChanged
 }
 
-// removeFrom takes the former role from a file's bindings and officers.
+// removeFrom removes a renamed role's old name from a district's configuration file. No unit or officer has the old
+// role afterwards.
 func (r renamedRole) removeFrom(file *organisation.File) {
 	file.Roles = organisation.WithBinding(file.Roles, r.former, nil)
 	for i, entry := range file.Procedures {
@@ -157,7 +173,8 @@ func (r renamedRole) removeFrom(file *organisation.File) {
 	}
 }
 
-// holders returns the posts that have the former role.
+// holders returns the officers who still have a renamed role under its old name in a district's configuration file. The
+// pointers refer into the file, so that the caller can change the officers' roles.
 func (r renamedRole) holders(file *organisation.File) (holders []*organisation.Officer) {
 	for _, unit := range file.Units {
 		for i := range unit.Officers {

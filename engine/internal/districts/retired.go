@@ -13,16 +13,20 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// checkRetiredIDs returns ErrInvalid if a file uses the id of an officer who has left the lineage, unless it is
-// evidently for the same person or no name was ever recorded for it. Journals know officers only by id, so a newcomer
-// would answer for the leaver's work.
+// checkRetiredIDs returns ErrInvalid if a district's configuration file gives a new person the ID of an officer who has
+// left. Journals identify officers only by ID, so the newcomer would be held responsible for the former officer's work.
+// The check also covers the districts that are merged into the file's district.
+//
+// An ID may be reused by a returning officer, who is recognised by name or login. It may also be reused if no name was
+// ever recorded for it.
 func (o *organisations) checkRetiredIDs(file *organisation.File) error {
-	// The arrivals are the people of the file whom no district of the lineage lists now.
+	// Find the arrivals: the people in the file who are not currently listed in the district or in a district merged
+	// into it.
 	var lineage []*configlog.State
 	arrivals := file.People()
 	for _, district := range append(o.allContinued(file), file.District) {
 		state := o.configLog(district)
-		if state == nil { // the file creates the district, or the read has failed and o.err is returned below
+		if state == nil { // the district is new, or the read failed and o.err is returned below
 			continue
 		}
 		lineage = append(lineage, state)
@@ -37,12 +41,12 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 	}
 
 	for _, id := range slices.Sorted(maps.Keys(arrivals)) {
-		if !wasNamed(lineage, id) { // the id is new, or its holder never had a name to compare with
+		if !wasNamed(lineage, id) { // the ID is new, or never had a name to compare with
 			continue
 		}
 
-		// The id was in use before. Only the same officer may have it again, and only their stored details, such as
-		// the name or the login, can show that.
+		// The ID was used before, so only the same officer may have it again. Compare the stored name and login to find
+		// out.
 		leavers, err := o.lastNames(lineage, id)
 		if err != nil {
 			return err
@@ -61,8 +65,8 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 	return nil
 }
 
-// lastNames returns the name and login that each district of a lineage has for an id. It leaves out those to which
-// the register does not commit.
+// lastNames returns the last name and login that were stored for an officer ID in each of the districts in lineage. It
+// omits a stored value that is missing, is damaged, or does not match the hash in the district's configuration log.
 func (o *organisations) lastNames(lineage []*configlog.State, id string) ([]organisation.Person, error) {
 	var people []organisation.Person
 	for _, state := range lineage {
@@ -92,7 +96,9 @@ func wasNamed(lineage []*configlog.State, id string) bool {
 	return slices.ContainsFunc(lineage, func(s *configlog.State) bool { return s.WasNamed(id) })
 }
 
-// freeID returns an id that resembles a retired one and is not in use.
+// freeID suggests an unused officer ID to replace the ID of an officer who has left. It appends the lowest free number
+// from 2 upwards, so "lan" becomes "lan2". An ID is free if it is not in file and never had a name in any of the
+// districts in lineage.
 func freeID(lineage []*configlog.State, file *organisation.File, retired string) string {
 	for n := 2; ; n++ {
 		id := retired + strconv.Itoa(n)

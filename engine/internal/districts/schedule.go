@@ -12,31 +12,36 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// An Override is a scheduled change of version that a draft would keep from taking effect. A district runs the highest
-// version that is adopted for it. So if version 2 is scheduled for 1 July and version 3 is adopted in June, version 2
-// never starts. A version that starts on 1 July itself replaces the schedule on purpose, and is no Override.
+// An Override describes a scheduled change of procedure version that would never take effect if a proposed change (a
+// [Draft]) were committed.
+//
+// This can happen because a district always runs the highest version that is in force for it. For example, if version 2
+// is scheduled for 1 July and version 3 is adopted in June, version 2 never starts. If version 3 also starts on 1 July,
+// the replacement is taken to be deliberate and is not an Override.
 type Override struct {
 	Procedure string
 	Title     i18n.Text
 	// Day is the date of the scheduled change, formatted for a message.
 	Day string
-	// Ending and Starting are the adoptions that were to be in force before that date and from that date. Either is
-	// zero if the procedure was not to run then.
+	// Ending is the adoption (a procedure version and its period) that was to be in force just before Day. Starting is
+	// the adoption that was to be in force from Day. Either is zero if the procedure was not to run at that time.
 	Ending, Starting configlog.Adoption
-	// Version is the version that would run from that date instead.
+	// Version is the version that would run from Day instead.
 	Version int
-	// IsContinued reports that Version is not new to the district: it runs now, or is the version of Ending.
+	// IsContinued is true if Version is already running, or was to run just before Day anyway. The proposed change then
+	// only extends that version's period.
 	IsContinued bool
 }
 
-// BlocksVersion reports whether the scheduled change is the start of a higher version.
+// BlocksVersion reports whether the overridden change was an upgrade to a higher version.
 func (o Override) BlocksVersion() bool { return o.Starting.Version > o.Ending.Version }
 
-// BlocksRepeal reports whether the scheduled change is the end of the procedure.
+// BlocksRepeal reports whether the overridden change was the complete withdrawal of the procedure.
 func (o Override) BlocksRepeal() bool { return o.Starting.Version == 0 }
 
-// Refusal says why the draft is refused, and what to do instead. Administrators also read it in the browser, so it
-// names no flag or file.
+// Refusal returns the error message for a change of procedure version that is refused because it would override a
+// scheduled change. The message says what to do instead. It mentions no command-line flag or file, because
+// administrators also read it in the browser.
 func (o Override) Refusal() i18n.Text {
 	if o.BlocksRepeal() {
 		return i18n.T("«%[1]v» is withdrawn as of %[2]s in only some of these districts; put version %[3]d in force separately for those districts and for the others",
@@ -46,7 +51,8 @@ func (o Override) Refusal() i18n.Text {
 		o.Starting.Version, o.Title, o.Day, o.Version)
 }
 
-// Notice says what happens to the scheduled change if the draft is accepted.
+// Notice returns the message for a change of procedure version that is accepted although it overrides a scheduled
+// change. The message says what happens to the scheduled change.
 func (o Override) Notice() i18n.Text {
 	if o.BlocksRepeal() {
 		return i18n.T("this cancels the withdrawal of «%v» that was scheduled for %s", o.Title, o.Day)
@@ -55,7 +61,10 @@ func (o Override) Notice() i18n.Text {
 		o.Starting.Version, o.Title, o.Day, o.Version)
 }
 
-// addOverrides adds the scheduled changes of a procedure that the draft overrides in any district.
+// addOverrides finds the scheduled changes of a procedure's version that a proposed change would prevent. For example,
+// version 2 is scheduled for July, and the proposal puts version 3 in force in June. Version 2 then never starts,
+// because the highest version wins. Each prevented change is added to c.Overrides once, even if it affects several
+// districts.
 func (c *DraftCheck) addOverrides(changed catalogue.Published, now time.Time) {
 	name := changed.Name
 	zone := c.Before.Zone()
@@ -86,13 +95,15 @@ func (c *DraftCheck) addOverrides(changed catalogue.Published, now time.Time) {
 	}
 }
 
-// isSame reports whether two overrides, usually of different districts, are about the same change.
+// isSame reports whether o and other describe the same scheduled change. It is used to remove duplicates when a change
+// affects several districts.
 func (o Override) isSame(other Override) bool {
 	hasSameVersions := o.Ending.Version == other.Ending.Version && o.Starting.Version == other.Starting.Version
 	return o.Procedure == other.Procedure && o.Day == other.Day && o.Version == other.Version && hasSameVersions
 }
 
-// laterChanges returns the instants after now at which any of adoptions starts or ends, in ascending order.
+// laterChanges returns the future times at which one of the adoptions (periods in which a procedure version is in
+// force) starts or ends. The times are sorted and have no duplicates.
 func laterChanges(adoptions []configlog.Adoption, now time.Time) (instants []time.Time) {
 	for _, adoption := range adoptions {
 		instants = append(instants, adoption.From, adoption.Until)
@@ -102,9 +113,11 @@ func laterChanges(adoptions []configlog.Adoption, now time.Time) (instants []tim
 	return slices.CompactFunc(instants, time.Time.Equal)
 }
 
-// ScheduledRepeal finds the first time after from at which a procedure stops running altogether, because its last
-// version is withdrawn. adoptions are those that cover one district. It returns the adoption that ends then, or the
-// zero Adoption if the procedure does not run at from or never stops.
+// ScheduledRepeal finds out whether a procedure is scheduled to stop running in a district after the given time. The
+// adoptions are the periods in which the procedure's versions are in force in that district.
+//
+// The result is the first adoption that ends with no version to take over. It is the zero Adoption if the procedure
+// never stops, or is not running at the given time.
 func ScheduledRepeal(adoptions []configlog.Adoption, from time.Time) configlog.Adoption {
 	last := Running(adoptions, from)
 	for last.Version != 0 && !last.Until.IsZero() {
@@ -117,7 +130,9 @@ func ScheduledRepeal(adoptions []configlog.Adoption, from time.Time) configlog.A
 	return configlog.Adoption{}
 }
 
-// Running returns the adoption with the highest version among those in force at an instant, or the zero Adoption.
+// Running finds out which version of a procedure runs at the given time. Each adoption is a period in which one version
+// is in force, and the periods may overlap. Running returns the adoption in force that has the highest version, or the
+// zero Adoption if none is in force.
 func Running(adoptions []configlog.Adoption, at time.Time) (highest configlog.Adoption) {
 	for _, adoption := range adoptions {
 		if adoption.IsInForce(at) && adoption.Version > highest.Version {
@@ -127,14 +142,20 @@ func Running(adoptions []configlog.Adoption, at time.Time) (highest configlog.Ad
 	return highest
 }
 
-// InheritedRepealText tells the author of an adoption that the new version ends with its procedure.
+// InheritedRepealText returns a warning for somebody who puts a new version in force while the whole procedure is
+// scheduled to be withdrawn. The until parameter is the time of that withdrawal. The warning says that the new version
+// will end then too.
 func InheritedRepealText(version catalogue.Published, until time.Time, zone calendar.Zone) i18n.Text {
 	return i18n.T("«%[1]v» will still be withdrawn on %[2]s, so version %[3]d ends then too; to cancel the withdrawal, put that version in force again after it has started",
 		version.Title, zone.FormatDate(zone.DateOf(until)), version.Version)
 }
 
-// OverruledFiles describes the scheduled district files that name a new version of a procedure, and can no longer put
-// it in force because the draft adopts a higher one. after is the result of [Draft.Preview].
+// OverruledFiles returns a warning for each upgrade in a scheduled configuration file that the draft (a proposed change
+// of procedure versions) would prevent. For example, a file upgrades a procedure to version 2 on 1 July, but the draft
+// puts version 3 in force in June. The highest version wins, so version 2 never starts.
+//
+// Each version in a file is compared with the versions that would run on the file's date, with and without the draft.
+// The after parameter is the configuration log with the draft applied, as returned by [Draft.Preview].
 func (d *Draft) OverruledFiles(after *configlog.State) (notes []i18n.Text) {
 	for _, plan := range d.filePlans {
 		check := func(listed organisation.Procedure, without, with int) {

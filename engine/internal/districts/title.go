@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
-// DistrictTitle returns the title of a district for a message, or its id if the title cannot be read.
+// DistrictTitle returns a district's title for use in a message, or the district's ID if the title cannot be read.
 func (svc *Service) DistrictTitle(ctx context.Context, district string) i18n.Text {
 	if n, err := svc.DisplayNames(ctx, district); err == nil {
 		return n.District
@@ -19,9 +19,11 @@ func (svc *Service) DistrictTitle(ctx context.Context, district string) i18n.Tex
 	return i18n.Verbatim(district)
 }
 
-// Titles returns the titles of all lineages that answer, by id, for people who are about to sign in. It reads
-// metadata, so it is quick however many districts there are. A district that another engine has loaded shows within
-// ten seconds. The result is shared and must not be changed.
+// Titles returns the titles of all reachable districts by ID, for example for the sign-in page. It omits districts that
+// were merged into another. It reads only metadata, so it is fast even with many districts.
+//
+// The result is cached, and a district created by another engine can take up to ten seconds to appear. The map is
+// shared and must not be modified.
 func (svc *Service) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 	now := svc.Node.LocalNow()
 	if cached, ok := svc.titles.Get(struct{}{}); ok && now.Sub(cached.readAt) < namesTTL {
@@ -30,8 +32,8 @@ func (svc *Service) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 
 	metadata, err := svc.present().ReachableMetadata(ctx)
 	if err != nil {
-		// A partial result is used, because one damaged register must not keep everybody out. If ctx has ended, the
-		// result may lack healthy districts too, and must not get into the cache.
+		// Accept a partial result, because one damaged district must not keep everybody from signing in. If ctx has
+		// ended, though, healthy districts may be missing too, so the result must not be cached.
 		if len(metadata) == 0 || ctx.Err() != nil {
 			return nil, err
 		}
@@ -46,12 +48,13 @@ func (svc *Service) Titles(ctx context.Context) (map[string]i18n.Text, error) {
 	return titles, nil
 }
 
-// TitleLookup returns a function that acts like [Service.DistrictTitle]. count is how many titles the caller
-// needs. If it needs many, they are read all at once.
+// TitleLookup returns a function that looks up a district's title, as [Service.DistrictTitle] does. The count parameter
+// is the number of titles that the caller expects to need. If that number is large, all titles are read at once in
+// advance.
 func (svc *Service) TitleLookup(ctx context.Context, count int) func(district string) i18n.Text {
 	var titles map[string]i18n.Text
 	if count > directory.FewDistricts {
-		titles, _ = svc.Titles(ctx) // if this fails, each title is read by itself
+		titles, _ = svc.Titles(ctx) // on an error, fall back to reading each title separately
 	}
 
 	return func(district string) i18n.Text {
@@ -62,8 +65,8 @@ func (svc *Service) TitleLookup(ctx context.Context, count int) func(district st
 	}
 }
 
-// LastTitle returns the title of a district as it was last read, or else its id. It does not read the store, so it
-// also works for a district that does not answer.
+// LastTitle returns the most recently read title of a district, or the district's ID if no title is remembered. It does
+// not read the store, so it also works for an unreachable district.
 func (svc *Service) LastTitle(district string) i18n.Text {
 	if cached, ok := svc.names.Get(district); ok {
 		return cached.District
@@ -71,7 +74,8 @@ func (svc *Service) LastTitle(district string) i18n.Text {
 	return svc.lastTitles.recall(district)
 }
 
-// recordedTitle returns the latest title in a district's register, or zero if there is none.
+// recordedTitle returns the latest title in a district's configuration log, or the zero Text if there is none. It
+// returns the current title even if the service shows a past time.
 func (svc *Service) recordedTitle(ctx context.Context, district string) (i18n.Text, error) {
 	present := svc.present()
 	found, err := present.Store.Districts(ctx, district)
@@ -86,7 +90,8 @@ func (svc *Service) recordedTitle(ctx context.Context, district string) (i18n.Te
 	return metadata[0].Title, nil
 }
 
-// present returns the service from which titles are read. Queries about the past show today's.
+// present returns the main service if svc shows a past time, and otherwise svc. Titles are read from the result,
+// because queries about the past show today's titles.
 func (svc *Service) present() *Service {
 	if svc.Present != nil {
 		return svc.Present
@@ -94,14 +99,14 @@ func (svc *Service) present() *Service {
 	return svc
 }
 
-// cachedTitles are the titles of all lineages, and when they were read.
+// cachedTitles is the cached result of [Service.Titles].
 type cachedTitles struct {
 	byDistrict map[string]i18n.Text
 	readAt     time.Time
 }
 
-// titleMemory remembers the last title that was read of each district. It is not a cache: it is needed
-// when a district does not answer, and its title cannot be read again.
+// titleMemory remembers the most recently read title of each district. Unlike a cache, it keeps titles indefinitely,
+// because they are needed when a district is unreachable and its title cannot be read again.
 type titleMemory struct {
 	mu         sync.Mutex
 	byDistrict map[string]i18n.Text

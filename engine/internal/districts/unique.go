@@ -14,25 +14,31 @@ import (
 	"github.com/motcua/motcua/engine/internal/errmap"
 )
 
-// checkCodeAndTitle keeps a district from posing as another. It returns ErrDenied if a valid file takes an office code
-// that another lineage has ever had, or the title of another lineage of its province, unless the author administers
-// that lineage too. What the file leaves as it is passes, so that a duplicate which was allowed once blocks no later
-// change.
+// checkCodeAndTitle prevents a district from impersonating another. It returns ErrDenied if a district's configuration
+// file takes either of these:
+//
+//   - an office code (the prefix of case numbers) that another district has ever used;
+//   - the title of another district in the same province.
+//
+// A duplicate is allowed if the file's author also administers the other district, or if the two districts are merged.
+// An unchanged code or title is not checked, so a duplicate that was once allowed does not block later changes. The
+// file must already be valid.
 func (o *organisations) checkCodeAndTitle(file *checkedFile) error {
-	if !file.opts.IsAlone { // the author administers every district
+	if !file.opts.IsAlone { // the author is not just a local administrator, but administers every district
 		return nil
 	}
 
-	// A file need not give a code, and its case numbers then begin with the district's id. before is nil for a new
-	// district. Titles are compared only within a province, so there is nothing to check without one.
+	// Check only a code or title that has changed; file.before is nil for a new district. An empty code needs no check,
+	// because case numbers then begin with the district's ID. Neither does the title of a district without a province,
+	// because titles are compared only within a province.
 	title := cmp.Or(file.Title, i18n.Verbatim(file.District))
 	hasNewCode := file.Code != "" && (file.before == nil || file.Code != file.before.Code())
 	hasNewTitle := file.Province != "" && title != o.service.DistrictTitle(o.ctx, file.District)
-	if !hasNewCode && !hasNewTitle { // this spares most loads a read of all districts
+	if !hasNewCode && !hasNewTitle { // the usual case, which avoids reading all districts
 		return nil
 	}
 
-	// Continued districts are read too, because their cases keep their numbers.
+	// Include districts that were merged into another, because their cases keep their numbers.
 	logs, err := o.service.Node.Districts.Logs(o.ctx)
 	if err != nil {
 		return errmap.Wrap(err)
@@ -46,7 +52,7 @@ func (o *organisations) checkCodeAndTitle(file *checkedFile) error {
 	home, officer := o.author(file.File, file.opts.By)
 	for _, other := range all {
 		takesCode := hasNewCode && hasHadCode(other, file.Code)
-		// A district that has been merged into another is not listed among the lineages, so its title is free.
+		// A district that was merged into another is no longer listed, so its title is free.
 		isNeighbour := other.Province == file.Province && other.ContinuedBy == ""
 		takesTitle := hasNewTitle && isNeighbour && looksAlike(title, other.Title)
 		if !takesCode && !takesTitle {
@@ -55,7 +61,7 @@ func (o *organisations) checkCodeAndTitle(file *checkedFile) error {
 		if slices.Contains(lineage, other.District) || o.administers(home, officer, other.District) {
 			continue
 		}
-		if o.err != nil { // a right that could not be read is not a missing right
+		if o.err != nil { // do not mistake a failed read for a missing right
 			return errmap.Wrap(o.err)
 		}
 
@@ -69,19 +75,20 @@ func (o *organisations) checkCodeAndTitle(file *checkedFile) error {
 	return errmap.Wrap(o.err)
 }
 
-// hasHadCode reports whether the case numbers of a district may begin with a code. The codes are folded, because the
-// look-up of a receipt ignores case and punctuation.
+// hasHadCode reports whether a district has ever used code as the prefix of its case numbers. The comparison ignores
+// letter case and punctuation, because so does the lookup of a number that an applicant copies from a receipt.
 func hasHadCode(district *configlog.Metadata, code string) bool {
 	return slices.ContainsFunc(district.Codes, func(own string) bool { return i18n.Fold(own) == i18n.Fold(code) })
 }
 
-// looksAlike reports whether two titles have the same letters and digits in some language.
+// looksAlike reports whether two titles are the same in Vietnamese or in English, ignoring letter case, spaces and
+// punctuation.
 func looksAlike(a, b i18n.Text) bool {
 	return lettersOf(a.In(i18n.VI)) == lettersOf(b.In(i18n.VI)) || lettersOf(a.In(i18n.EN)) == lettersOf(b.In(i18n.EN))
 }
 
-// lettersOf returns the letters and digits of a title, in lower case. Unlike [i18n.Fold] it keeps accents, because Tân
-// An and Tân Ân are different places.
+// lettersOf returns the letters and digits of a title, in lower case, for comparing titles. Unlike [i18n.Fold] it keeps
+// accents, because "Tân An" and "Tân Ân" are different places.
 func lettersOf(title string) string {
 	keep := func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {

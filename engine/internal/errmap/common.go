@@ -12,7 +12,8 @@ func NoCase(ref string) *errs.Error {
 	return errs.New(errs.ErrNotFound, "no case «%s»", ref).About(errs.NounCase)
 }
 
-// DamagedCase returns the ErrCorrupt for damage to one case. number is "" if the message must not name the case.
+// DamagedCase returns the ErrCorrupt for a case whose stored data is damaged. The message includes the case number,
+// unless number is "". Pass "" if the user may not be allowed to know the number.
 func DamagedCase(number string, cause error) *errs.Error {
 	err := errs.New(errs.ErrCorrupt, "the data of a case is damaged")
 	if number != "" {
@@ -21,26 +22,27 @@ func DamagedCase(number string, cause error) *errs.Error {
 	return err.WithHint("audit the journals to find the damage").About(errs.NounCase).WithCause(cause)
 }
 
-// NoDistrict returns the ErrNotFound for a district that was never loaded.
+// NoDistrict returns the ErrNotFound for a district that does not exist.
 func NoDistrict(name string) *errs.Error {
 	return errs.New(errs.ErrNotFound, "no district «%s»", name).About(errs.NounDistrict)
 }
 
-// Denied returns the ErrDenied for a missing right. what is the title of that right.
+// Denied returns the ErrDenied for a user who lacks an access right. The argument is the title of that right.
 func Denied(what i18n.Text) *errs.Error {
 	return errs.New(errs.ErrDenied, "you do not have this permission here: %s", what).
 		WithHint("permissions depend on your post; ask an administrator")
 }
 
-// NotVirtualError returns the ErrInvalid for a caller who gives a time although the store has a real clock.
+// NotVirtualError returns the ErrInvalid for a caller who specifies the time of an operation although the store uses
+// the real clock. Only a store with a virtual (simulated) clock allows that.
 func NotVirtualError() error {
 	return errs.New(errs.ErrInvalid,
 		"a time can be given only if the database has a virtual clock").
 		WithHint("leave the time out").WithCause(store.ErrNotVirtual)
 }
 
-// MissingError returns the ErrUnavailable for a call that needs districts which do not answer. Its message names
-// the first few of them.
+// MissingError returns the ErrUnavailable for a call that failed because the given districts cannot be read at present.
+// The message names only the first few districts.
 func MissingError(districts []string) *errs.Error {
 	var names []i18n.Text
 	for _, name := range districts[:min(len(districts), match.MaxSuggestions)] {
@@ -57,7 +59,7 @@ func MissingError(districts []string) *errs.Error {
 	}
 }
 
-// ImpersonationError returns the ErrDenied for a caller who acts under another person's name.
+// ImpersonationError returns the ErrDenied for a caller who tries to act under another person's name.
 func ImpersonationError() error {
 	return errs.New(errs.ErrDenied, "nobody can act under another person's name")
 }

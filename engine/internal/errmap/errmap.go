@@ -1,7 +1,9 @@
-// Package errmap converts the errors of the store and the node into those of package errs, which say in Vietnamese
-// and English what happened and what to do. Call [Wrap] wherever such an error would otherwise reach a caller.
+// Package errmap converts low-level errors, such as those of the store, into the user-facing errors of package errs,
+// which say in Vietnamese and English what happened and what to do. The packages that implement the engine's API call
+// [Wrap] wherever a low-level error would otherwise reach their caller.
 //
-// The package also builds the errors that several packages return, so that each has one wording.
+// The package also has constructors for errors that several packages return, so that the wording is the same
+// everywhere.
 package errmap
 
 import (
@@ -21,8 +23,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Wrap converts an error of the store or the node into an [errs.Error]. It returns nil, an *errs.Error and an
-// *errs.RefusedError unchanged. An error that it does not recognise becomes an ErrUnavailable.
+// Wrap converts a low-level error, such as a store error, into a user-facing [errs.Error]. It returns err unchanged if
+// err is nil, or is or wraps an *errs.Error or an *errs.RefusedError. An unrecognised error becomes an ErrUnavailable.
 func Wrap(err error) error {
 	if err == nil {
 		return nil
@@ -35,15 +37,16 @@ func Wrap(err error) error {
 	damage, isDamage := errors.AsType[*store.CorruptError](err)
 	_, isBroken := errors.AsType[*casefile.FoldError](err)
 
-	// Each case gives the caller the kind on which to act, which an error of package errs has already. The clock's
-	// errors have cases of their own, or they would be reported as a database that does not respond. A cancelled
-	// command may have been stored, so it must be sent again with the same id, which prevents a duplicate.
+	// Clock errors need their own cases, or they would be reported as an unresponsive database.
+	//
+	// Several hints say to send the command again with the same ID. The command may already have been stored, and the
+	// ID then prevents a duplicate.
 	switch {
 	case isError || isRefusal:
 		return err
 	case isUntrusted:
 		return errUntrustedClock(untrusted)
-	case errors.Is(err, configlog.ErrLeft): // a retry cannot help, so the user is sent to the district's new server
+	case errors.Is(err, configlog.ErrLeft): // a retry cannot help, so send the user to the district's new server
 		return errLeft(err)
 	case isSkew:
 		by := skew.By.Round(time.Millisecond).String()
@@ -56,13 +59,13 @@ func Wrap(err error) error {
 	case errors.Is(err, store.ErrNotFound):
 		return errs.New(errs.ErrNotFound, "not found in this database").
 			WithCause(err)
-	// Damage to one case is told apart from damage elsewhere, such as in a register, so that a caller can deal with
-	// that case alone. Its number is left out, because the user's right to learn it is not known here.
+	// Distinguish damage to one case from other damage, such as in a configuration log, so that a caller can handle
+	// that case alone. Omit the case number, because the user may not be allowed to know it.
 	case isDamage && damage.Case != uuid.Nil:
 		return DamagedCase("", err)
-	case errors.Is(err, store.ErrCorrupt), isBroken: // a journal whose entries do not follow one another is damaged too
+	case errors.Is(err, store.ErrCorrupt), isBroken: // isBroken means that a journal's entries are inconsistent
 		return Unreadable(err)
-	case errors.Is(err, store.ErrFull): // a series of case numbers covers one day, so only the next day has more
+	case errors.Is(err, store.ErrFull): // case numbers are allocated per day
 		return errs.New(errs.ErrConflict, "today's case numbers are used up").
 			WithHint("open the case tomorrow").WithCause(err)
 	case errors.Is(err, store.ErrNoSpace):
@@ -71,14 +74,14 @@ func Wrap(err error) error {
 	case errors.Is(err, store.ErrNewer):
 		return errs.New(errs.ErrUnavailable, "a newer motcua has upgraded the database, so this server can save nothing").
 			WithHint("tell the operator, and then send the same command again with the same id").WithCause(err)
-	case errors.Is(err, store.ErrNotVirtual): // the caller has tried to set the time of a real clock
+	case errors.Is(err, store.ErrNotVirtual): // the caller tried to set the time of a real clock
 		return NotVirtualError()
 	case errors.Is(err, store.ErrInvalid):
 		return errs.New(errs.ErrInvalid, "the database rejected the data").
 			WithCause(err)
 	}
 
-	// If only some districts have failed, the user is told which, and not that the whole database is down.
+	// If only some districts have failed, name them instead of reporting that the whole database is down.
 	if missing, _ := directory.Missing(err); missing != nil {
 		return MissingError(missing).WithCause(err)
 	}
@@ -86,8 +89,8 @@ func Wrap(err error) error {
 		WithHint("send the same command again with the same id").WithCause(err)
 }
 
-// Unreadable converts an error in decoding stored data into an ErrCorrupt, and returns nil unchanged. [Wrap] would take
-// a decoder's error for an outage, and advise a retry that cannot help.
+// Unreadable converts an error from decoding stored data into an ErrCorrupt. It returns nil if err is nil. Use it
+// instead of [Wrap] for such errors, because Wrap would mistake them for an outage and advise a useless retry.
 func Unreadable(err error) error {
 	if err == nil {
 		return nil
@@ -96,7 +99,8 @@ func Unreadable(err error) error {
 		WithHint("audit the journals to find the damage").WithCause(err)
 }
 
-// NotFound is [Wrap], except that it returns specific if err says that something was not found.
+// NotFound replaces a generic "not found" error with a more specific one, such as [NoCase]. Any other error is passed
+// to [Wrap].
 func NotFound(err error, specific *errs.Error) error {
 	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, store.ErrNotFound) {
 		return specific
@@ -104,10 +108,10 @@ func NotFound(err error, specific *errs.Error) error {
 	return Wrap(err)
 }
 
-// WrapFileError turns an error about the content of procedure or district files into an ErrInvalid. It passes any
-// other error to [Wrap].
+// WrapFileError converts an error from processing a procedure file or a district's configuration file. An error about
+// the file's content becomes an ErrInvalid. Any other error is passed to [Wrap].
 func WrapFileError(err error) error {
-	// The faults of a file are written for its author, and so are translatable.
+	// Errors about a file's content are written for its author, so they can be recognised by being translatable.
 	_, isTranslatable := errors.AsType[i18n.Error](err)
 	if !isTranslatable || errors.Is(err, store.ErrUnavailable) {
 		return Wrap(err)
@@ -115,7 +119,8 @@ func WrapFileError(err error) error {
 	return errs.Invalid(err)
 }
 
-// errUntrustedClock returns the error for a change while the clock is untrusted.
+// errUntrustedClock returns the error for a write that is refused because the engine suspects that the system clock is
+// wrong.
 func errUntrustedClock(untrusted *clock.UntrustedClockError) *errs.Error {
 	times := view.UntrustedClock{Seen: untrusted.Seen, Trusted: untrusted.Trusted, Zone: untrusted.Zone}
 	return &errs.Error{
@@ -127,15 +132,15 @@ func errUntrustedClock(untrusted *clock.UntrustedClockError) *errs.Error {
 	}
 }
 
-// errLeft returns the error for a change in a district that has moved to another database.
+// errLeft returns the error for a write to a district that has been relocated to another database.
 func errLeft(err error) *errs.Error {
 	return errs.New(errs.ErrConflict, "the district has been relocated to another database, and is read-only here").
 		WithHint("use the district's new server; if this is the relocation file, restore it before you use it").WithCause(err)
 }
 
-// AsInvalid changes the kind of the ErrNotFound for an unknown name to ErrInvalid, in place, and returns err. Use
-// it when the name is a filter or an argument, and not the thing that was asked for. An unknown district stays an
-// ErrNotFound.
+// AsInvalid changes the kind of an ErrNotFound to ErrInvalid, in place, and returns err. Other errors are unchanged.
+// Use it when the unknown name is only an argument, such as the unit by which a list is filtered, and not the thing
+// being requested. An unknown district always stays an ErrNotFound.
 func AsInvalid(err error) error {
 	unknown, ok := errors.AsType[*errs.Error](err)
 	if ok && errors.Is(unknown.Kind, errs.ErrNotFound) && unknown.Noun != errs.NounDistrict {

@@ -1,99 +1,99 @@
-// Package indicator defines the data of an indicator framework, by which an authority
-// measures evasion and stagnation. People write frameworks as files, and a
-// district's register stores them.
+// Package indicator defines the data types of an indicator set: the rules by which an authority detects and measures
+// problems in cases, such as buck-passing and delay. People write indicator sets as YAML files. Package
+// procedure/source parses a file into these types, package configlog stores them, and package finding validates and
+// applies them.
+//
+// For example, this indicator reports a case on which nobody has worked for five working days:
 //
 //	idle := indicator.Indicator{
 //		ID: "idle", Detector: "idle", Severity: indicator.Warning, Measures: []string{"W13"},
 //		Parameters: []indicator.Parameter{{Name: "after", Value: "5 working days"}},
 //	}
-//
-// The package detects nothing. Package finding has the detectors and checks their names
-// and parameters; package procedure/source reads the files.
 package indicator
 
 import "github.com/motcua/motcua/engine/i18n"
 
-// Data is an indicator framework as written in its file.
+// Data is the content of an indicator set's file: the rules that detect and measure problems in cases.
 type Data struct {
-	Name    string    `json:"name"`    // "standard"
-	Edition string    `json:"edition"` // "2026-12"
+	Name    string    `json:"name"`    // such as "standard"
+	Edition string    `json:"edition"` // such as "2026-12"
 	Title   i18n.Text `json:"title"`
-	// Levels has no effect. It remains because the versions of recorded frameworks hash it.
+	// Levels has no effect. It remains because it is part of the hash that identifies an indicator set already stored.
 	Levels []string `json:"levels,omitempty"`
 	Source []string `json:"source,omitempty"`
-	// Manifestations are the kinds of conduct that the authority wants to see, measurable or
-	// not.
+	// Manifestations lists the kinds of misconduct that the authority wants to monitor, including those that cannot be
+	// measured.
 	Manifestations []Manifestation `json:"manifestations,omitempty"`
 	Indicators     []Indicator     `json:"indicators"`
 }
 
-// Manifestation is a kind of conduct that an authority has named.
+// Manifestation is a kind of misconduct that an authority wants to monitor, such as "Pushes work to other units".
 type Manifestation struct {
 	ID    string    `json:"id"`
 	Title i18n.Text `json:"title"`
-	// Measured says how far histories can show it.
+	// Measured says to what extent the misconduct can be detected from case journals.
 	Measured Measured `json:"measured"`
-	// Official is set if the title is the authority's own wording, not that of a working
-	// list.
+	// Official is true if Title is the authority's own wording, and false if it comes from an unofficial list.
 	Official bool     `json:"official,omitempty"`
 	Source   []string `json:"source,omitempty"`
 }
 
-// Measured says how far histories can show a manifestation.
+// Measured says to what extent a kind of misconduct can be detected from case journals.
 type Measured string
 
-// The values of Measured.
+// The extents to which a kind of misconduct can be detected from case journals.
 const (
 	Fully  Measured = "fully"
 	Partly Measured = "partly"
 	Never  Measured = "never"
 )
 
-// Indicator is one thing to detect or count.
+// Indicator is one rule of an indicator set. It either detects a problem in cases, such as buck-passing, or computes a
+// statistic, such as the share of cases finished on time. Each detected problem is called a finding.
 type Indicator struct {
 	ID    string    `json:"id"` // such as "ping-pong"
 	Title i18n.Text `json:"title"`
-	// Exactly one of Detector and Reading is set. It names the detector that finds the
-	// indicator, or the reading that counts it.
+	// Detector names the built-in algorithm that detects the problem, such as "idle". Reading names the built-in
+	// statistic, such as "on-time". Exactly one of the two is set.
 	Detector string `json:"detector,omitempty"`
 	Reading  string `json:"reading,omitempty"`
-	// Parameters configure the detector or reading.
+	// Parameters configure the detector or the statistic.
 	Parameters []Parameter `json:"with,omitempty"`
-	// Message is the sentence that explains a finding, with placeholders in braces. For a
-	// reading it says what is counted and has no placeholders.
+	// Message is the sentence that explains a finding, with placeholders in braces. For a statistic, it says what is
+	// counted and has no placeholders.
 	Message i18n.Text `json:"says"`
-	// Severity applies to findings. A reading has none.
+	// Severity is the severity of the indicator's findings. It is empty for a statistic.
 	Severity Severity `json:"severity,omitempty"`
-	// Weight has no effect. It remains because the versions of recorded frameworks hash it.
+	// Weight has no effect. It remains because it is part of the hash that identifies an indicator set already stored.
 	Weight int `json:"weight,omitempty"`
-	// Measures are the ids of the manifestations that it stands for.
+	// Measures lists the IDs of the manifestations (kinds of misconduct) that the indicator measures.
 	Measures []string `json:"measures,omitempty"`
 	Source   []string `json:"source,omitempty"`
 }
 
-// Parameter is a value given to a detector or a reading: numbers, a percentage, a time
-// limit or a word.
+// Parameter is one setting of an indicator, such as the name "after" with the value "5 working days". A value can be
+// numbers, a percentage, a time limit or a word.
 type Parameter struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
 }
 
-// Severity says how serious a finding is.
+// Severity says how serious a finding (a problem detected in a case) is.
 type Severity string
 
-// The severities, the gravest first.
+// The severities, most serious first.
 const (
 	Serious Severity = "serious"
 	Warning Severity = "warning"
 	Note    Severity = "note" // worth knowing, but nobody's fault by itself
 )
 
-// Diagnostic is an error in a framework. Path is dotted, as in
+// Diagnostic describes an error in an indicator set's file. Path locates the error by its YAML keys, as in
 // "indicators.idle.with.after".
 type Diagnostic struct {
 	Path string
 	Text i18n.Text
-	// Name is an unknown name, if that is the fault, and Known are the valid ones.
+	// If the error is an unknown name, Name is that name and Known lists the valid names.
 	Name  string
 	Known []string
 }

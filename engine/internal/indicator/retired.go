@@ -7,16 +7,20 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// retiredDetectors are those of release 0.4.0 that no longer exist.
+// retiredDetectors lists the detectors that release 0.4.0 had and that no longer exist.
 var retiredDetectors = []string{
 	"repeated-consultation", "clock-stopped", "due-moved", "refiled", "waived-step", "too-good", "after-cut-off",
 }
 
-// retiredPlaceholders matches those that only the detectors of release 0.4.0 filled in.
+// retiredPlaceholders matches the message placeholders that only the detectors of release 0.4.0 filled in.
 var retiredPlaceholders = regexp.MustCompile(`\{(receiver|hub|steps)\}`)
 
-// WithoutRetired returns a copy of the data without what only earlier releases had, and a fault for each such
-// part. A register keeps its frameworks for ever, so those faults matter only in a new file.
+// WithoutRetired returns a copy of an indicator set (the rules that detect problems in cases) without the parts that
+// are no longer supported. It drops indicators with a retired detector, and the parameters of detectors whose
+// thresholds are now fixed. It replaces a message that uses a retired placeholder.
+//
+// It also returns a diagnostic for each such part. Treat the diagnostics as errors if the set comes from a new file.
+// Ignore them for a set that is already stored, because configuration logs keep their indicator sets forever.
 func WithoutRetired(data Data) (current Data, diags []Diagnostic) {
 	current = data
 	current.Indicators = nil

@@ -1,6 +1,8 @@
-// Package input reads the input of a command: a map whose values come from JSON, from a form or from a Go program. It
-// brings every value into one shape, a list of texts, so that the ways of writing it make no difference afterwards. It
-// knows no procedure, and so not whether a value suits its key.
+// Package input normalises the input values of a command, which may come from JSON, a web form or a Go program. Package
+// command calls [Read] before it executes a command. Every value becomes a list of strings, so later code need not care
+// whether the caller wrote 2, "2" or ["2"].
+//
+// The package does not check values against the fields of a procedure.
 package input
 
 import (
@@ -21,26 +23,28 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// A refusal repeats each bad key, so these limits bound its size. No form comes near them.
+// Limits on the size of a command's input. They also bound the size of an error message, which repeats each invalid
+// key. Real forms stay far below them.
 const (
 	maxKeys     = 500
 	maxKeyBytes = 200
-	maxElements = 500 // of one list
+	maxElements = 500 // the length of one list
 )
 
-// Input holds the values of a command by their keys. It has no empty value.
+// Input holds the normalised input values of a command, by key. Blank values are omitted.
 type Input map[string]Value
 
 // Value is one value of an [Input].
 type Value struct {
-	// Texts has an element for each element of a list, or one for a single value. None is blank, and all are in Unicode's
-	// composed form, like the choices of a procedure. It is nil if the value cannot be read, such as a JSON object.
+	// Texts has one string for a single value, or one for each element of a list. The strings are not blank, and are in
+	// Unicode normal form NFC, like the choices that a procedure declares. Texts is nil if the value is unsupported,
+	// such as a JSON object.
 	Texts []string
 
-	kind kind // of the last element
+	kind kind // the type before conversion to a string; for a list, that of its last element
 }
 
-// kind is the type that a single value had before it became text.
+// kind is the type that a value had before it was converted to a string.
 type kind uint8
 
 const (
@@ -50,8 +54,11 @@ const (
 	other
 )
 
-// Read reads an input, and does not modify or keep it. A value that cannot be read is no error here, because it is
-// reported together with the other bad inputs. Too many keys, or too long a key, are an ErrInvalid.
+// Read normalises the raw input of a command, converting each value to a list of strings and dropping blank values. It
+// does not modify or retain raw. It returns ErrInvalid if there are too many keys or a key is too long.
+//
+// An unsupported value, such as a map, is not an error here. It is kept so that [Value.FieldError] can report it
+// together with the other invalid fields.
 func Read(raw map[string]any) (Input, error) {
 	tooLarge := len(raw) > maxKeys
 	for key := range raw {
@@ -64,12 +71,13 @@ func Read(raw map[string]any) (Input, error) {
 	in := make(Input, len(raw))
 	for key, given := range raw {
 		value, ok := readValue(given)
-		// The requested documents are a set, so their order and repetitions must make no difference.
+		// The key "lacks" lists the documents that are missing from an application. Treat the list as a set, so that
+		// order and duplicates make no difference.
 		if key == procedure.NeedLacks {
 			value.Texts = asSetOfNames(value.Texts)
 		}
-		// A blank value, such as a field of a form that was left empty, counts as absent. One that cannot be read is
-		// kept without texts, so that Value.Fault reports it.
+		// Drop a blank value, such as an empty form field. Keep an unsupported value, with nil Texts, so that
+		// Value.FieldError reports it.
 		if !ok || len(value.Texts) > 0 {
 			in[key] = value
 		}
@@ -77,8 +85,8 @@ func Read(raw map[string]any) (Input, error) {
 	return in, nil
 }
 
-// readValue reads a single value or a list of them, and leaves out the blank ones. It returns the zero Value and false
-// if it cannot.
+// readValue converts a single value, or a slice of values, to a [Value], omitting blank elements. It returns the zero
+// Value and false if a value is unsupported or the slice is too long.
 func readValue(given any) (value Value, ok bool) {
 	add := func(element any) bool {
 		text, kind, ok := readSingle(element)
@@ -95,7 +103,7 @@ func readValue(given any) (value Value, ok bool) {
 		return value, ok
 	}
 
-	// Bytes are most likely the content of a file, and not a list of numbers.
+	// Reject a byte slice, because it is probably the content of a file and not a list of numbers.
 	if list.Len() > maxElements || list.Type().Elem().Kind() == reflect.Uint8 {
 		return Value{}, false
 	}
@@ -107,27 +115,28 @@ func readValue(given any) (value Value, ok bool) {
 	return value, true
 }
 
-// readSingle returns a value that is no list as text. The text is "" for nil and for a zero time or date, with which a
-// program says that it has no value. ok is false for a number that is not finite, and for a type such as a map.
+// readSingle converts one scalar input value to a string, and also returns the kind of value that it was. The string is
+// "" for nil and for a zero time or date, which all mean "no value". The ok result is false for NaN, an infinity, or an
+// unsupported type such as a map.
 func readSingle(given any) (text string, was kind, ok bool) {
 	switch given := given.(type) {
 	case nil:
 		return "", other, true
-	case json.Number: // which would otherwise be read as a string
+	case json.Number: // would otherwise be treated as a string
 		return given.String(), number, true
 	case time.Time:
 		if given.IsZero() {
 			return "", other, true
 		}
 		return given.Format(time.RFC3339Nano), instant, true
-	case calendar.Date: // which would otherwise be read as its number
+	case calendar.Date: // would otherwise be treated as an integer
 		if given == 0 {
 			return "", other, true
 		}
 		return given.String(), other, true
 	}
 
-	// Going by the kind includes every size of number, and named types such as a program's own enumerations.
+	// Use reflection to cover numbers of every size, and named types such as a program's own enumerations.
 	switch single := reflect.ValueOf(given); {
 	case single.Kind() == reflect.String:
 		return single.String(), plainText, true
@@ -144,7 +153,8 @@ func readSingle(given any) (text string, was kind, ok bool) {
 	return "", other, false
 }
 
-// asSetOfNames returns the names in texts, sorted and each once. No name has a comma, so one text may list several.
+// asSetOfNames splits each of the texts at commas, and returns the names sorted and without duplicates. For example,
+// ["photo, deed", "photo"] becomes ["deed", "photo"].
 func asSetOfNames(texts []string) []string {
 	var names []string
 	for _, text := range texts {
@@ -163,40 +173,41 @@ func asSetOfNames(texts []string) []string {
 // Keys returns the keys, sorted.
 func (in Input) Keys() []string { return slices.Sorted(maps.Keys(in)) }
 
-// Has reports whether a key has a value, even one that cannot be read.
+// Has reports whether the input has a value for key, even an unsupported one.
 func (in Input) Has(key string) bool {
 	_, has := in[key]
 	return has
 }
 
-// Text is the [Value.Text] of a key, or "" if it is absent.
+// Text returns the single value for key. It returns "" if the key is absent, or has several values or an unsupported
+// value.
 func (in Input) Text(key string) string { return in[key].Text() }
 
-// Only returns an input that has just the given keys of this one.
+// Only returns a copy of the input that is restricted to the given keys.
 func (in Input) Only(keys ...string) Input {
 	only := maps.Clone(in)
 	maps.DeleteFunc(only, func(key string, _ Value) bool { return !slices.Contains(keys, key) })
 	return only
 }
 
-// With returns an input that also has a text under a key, unless the text is blank.
+// With returns a copy of the input in which key is set to text. If text is blank, the copy is unchanged.
 func (in Input) With(key, text string) Input {
 	more := Input{}
 	maps.Copy(more, in)
-	if value, _ := readValue(text); len(value.Texts) > 0 { // a text can always be read
+	if value, _ := readValue(text); len(value.Texts) > 0 { // readValue never fails for a string
 		more[key] = value
 	}
 	return more
 }
 
-// Without returns an input that lacks one key of this one.
+// Without returns a copy of the input with key removed.
 func (in Input) Without(key string) Input {
 	rest := maps.Clone(in)
 	delete(rest, key)
 	return rest
 }
 
-// Text returns a single value, or "" for any other.
+// Text returns the value as a string, or "" if the value does not have exactly one element.
 func (v Value) Text() string {
 	if len(v.Texts) != 1 {
 		return ""
@@ -204,10 +215,13 @@ func (v Value) Text() string {
 	return v.Texts[0]
 }
 
-// WasText reports whether the value was given as text, which a person may have typed.
+// WasText reports whether the caller supplied the value as a string, and not as a number or a time, for example. A
+// string may have been typed by a person, in the notation of their language.
 func (v Value) WasText() bool { return v.kind == plainText }
 
-// FieldError says why the value cannot be used, or returns the zero Text. Unless takesList is set, it must be single.
+// FieldError checks whether a form field can accept the value. The takesList parameter says whether the field accepts
+// several elements. The result is a message for the user if the value has an unsupported type or too many elements, and
+// otherwise the zero Text.
 func (v Value) FieldError(takesList bool) i18n.Text {
 	switch {
 	case len(v.Texts) == 0:
@@ -218,8 +232,8 @@ func (v Value) FieldError(takesList bool) i18n.Text {
 	return i18n.Text{}
 }
 
-// TextAs is [Value.Text] for a field of a type. A time becomes its date, in its own location, if the type is a date.
-// A number that JSON writes as 2.0 or 2e0 becomes 2 if the type is a number.
+// TextAs is like [Value.Text], but adapts the value to the type of the field that receives it. For a date field, a
+// time.Time is reduced to its date in its own time zone. For a numeric field, a number such as 2.0 or 2e0 becomes "2".
 func (v Value) TextAs(fieldType procedure.Type) string {
 	text := v.Text()
 	isNumeric := fieldType == procedure.Integer || fieldType == procedure.Money || fieldType == procedure.Decimal
@@ -234,13 +248,14 @@ func (v Value) TextAs(fieldType procedure.Type) string {
 	return text
 }
 
-// plainNumber rewrites a number of JSON without an exponent, and without zeros at the end of its fraction.
+// plainNumber rewrites a JSON number without an exponent and without trailing zeros in its fraction. For example,
+// "1.5e3" becomes "1500" and "2.50" becomes "2.5".
 func plainNumber(text string) string {
-	// Only an exponent needs floating point, which would round a long number.
+	// Use floating point only if there is an exponent, because it would round a long number.
 	if strings.ContainsAny(text, "eE") {
 		parsed, err := strconv.ParseFloat(text, 64)
 		if err != nil {
-			return text // no field takes it
+			return text // out of range, so the field's validation will reject it
 		}
 		text = strconv.FormatFloat(parsed, 'f', -1, 64)
 	}

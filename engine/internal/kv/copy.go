@@ -7,23 +7,24 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Copy is a table's rule for backups. It says which copies of a store contain the table's items. An
-// audit copy is a backup without personal data and secrets. The zero value is not a rule.
+// Copy says whether the items of a [Table] are included when a store is copied. There are two kinds of copy: a full
+// backup, and an audit copy, which omits personal data and secrets. The zero value is invalid.
 type Copy int
 
 const (
-	// Never keeps the items out of every copy.
+	// Never excludes the items from both kinds of copy.
 	Never Copy = iota + 1
-	// ToBackup puts the items into a backup, but not into an audit copy.
+	// ToBackup includes the items in a backup, but not in an audit copy.
 	ToBackup
-	// ToAudit puts the items into a backup and into an audit copy.
+	// ToAudit includes the items in both a backup and an audit copy.
 	ToAudit
 )
 
-// isCopied reports whether a backup, or an audit copy if forAudit is set, contains an item as it is.
+// isCopied reports whether item belongs in a backup or, if forAudit is true, in an audit copy (a backup without
+// personal data and secrets).
 //
-// A store may have items of no table: a newer version or the embedding program has written them. A
-// backup must not lose them, and an audit copy must not reveal them, so they count as [ToBackup].
+// An item of an undeclared table may have been written by a newer release or by the embedding program. It is treated as
+// [ToBackup], because a backup must not lose it and an audit copy must not reveal it.
 func isCopied(item store.Item, forAudit bool) bool {
 	rule := ToBackup
 	if table, ok := tableOf(item.Kind); ok {
@@ -39,11 +40,12 @@ func isCopied(item store.Item, forAudit bool) bool {
 	return false
 }
 
-// Snapshot holds the items that a backup has read and will write to the copy.
+// Snapshot holds the items that [ReadSnapshot] has read for a backup, until they are written to the destination.
 type Snapshot struct{ items []store.Item }
 
-// ReadSnapshot reads the items that the rules put into a backup, or into an audit copy if forAudit is
-// set. It reads those of the named districts, or of the whole store if districts is nil.
+// ReadSnapshot reads the items that belong in a backup, according to each table's [Copy] rule. If forAudit is true, it
+// reads only the items for an audit copy, which omits personal data and secrets. It reads the items of the named
+// districts, or of the whole store if districts is nil.
 func ReadSnapshot(ctx context.Context, s store.Items, districts []string, forAudit bool) (Snapshot, error) {
 	items, err := s.Items(ctx, "", "")
 	items = slices.DeleteFunc(items, func(item store.Item) bool {
@@ -63,10 +65,11 @@ func (snapshot Snapshot) CopyTo(ctx context.Context, s store.Items) error {
 	return nil
 }
 
-// Clear atomically deletes all items of a district, except those of one table. A restore calls it
-// before it copies the items of a district that the store had before.
+// Clear atomically deletes all of a district's items, apart from those in the except table. It is called when a backup
+// is restored over an existing district, before the backup's items are copied. The exception lets the restore keep the
+// child cases that are waiting to be opened.
 func Clear(ctx context.Context, s store.Items, district string, except Table) error {
-	items, err := s.Items(ctx, "", "") // a store lists all kinds only for all districts
+	items, err := s.Items(ctx, "", "") // the store cannot list all kinds of item for just one district
 	if err != nil {
 		return err
 	}
@@ -76,7 +79,7 @@ func Clear(ctx context.Context, s store.Items, district string, except Table) er
 	})
 	for i := range deletions {
 		deletions[i].Value = nil
-		deletions[i].IsErasure = true // some of the items hold names and drafts
+		deletions[i].IsErasure = true // some items hold personal data, such as names and draft forms
 	}
 	return s.PutItems(ctx, district, deletions)
 }

@@ -1,16 +1,16 @@
-// Package kv reads and writes the small key-value items that the engine keeps beside its journals,
-// such as display names, scheduled district files and sessions. Unlike a journal entry, an item is
-// not hashed, and it can be replaced or erased.
+// Package kv reads and writes the small key-value items that the engine stores outside its journals, such as officers'
+// names, scheduled configuration changes and sign-in sessions. Any part of the engine that keeps such data uses this
+// package. Unlike a journal entry, an item is not part of a hash chain, and can be replaced or erased.
 //
-// Every item belongs to a district and to a [Table], and has a name that is unique there. The file
-// tables.go declares all tables. Each declaration states two rules, and neither has a default:
+// An item is identified by its district, its [Table] and its name. All tables are declared in tables.go, and each
+// declaration must state two rules:
 //
-//   - [Copy] says which copies of a store contain the table's items. [ReadSnapshot] follows it.
-//   - [ErasureRule] says whose personal data the items hold. [EraseOfficer] and [EraseCase] follow it.
+//   - [Copy] says which kinds of backup include the table's items. [ReadSnapshot] applies this rule.
+//   - [ErasureRule] says whose personal data the items hold. [EraseOfficer] and [EraseCase] apply this rule.
 //
-// To store something new, declare a table there, and use [Table.Put], [Get], [All] and [Table.Delete].
-// They encode values as JSON. To change several items of a district atomically, use [Write].
-// Give the table a class in stored.txt of package replay, which says whether an audit must check it.
+// To store a new kind of data, declare a table in tables.go. Also classify the table in the file stored.txt of package
+// replay, which says whether an audit must check it. Then use [Table.Put], [Get], [All] and [Table.Delete]; values are
+// encoded as JSON. To change several items of a district atomically, use [Write].
 //
-// Functions return the errors of package store. A value that cannot be decoded is a *store.CorruptError.
+// Functions return the errors of package store. A value that cannot be decoded gives a *store.CorruptError.
 package kv

@@ -8,41 +8,41 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ErasureRule is a table's rule for erasure. It says whose personal data the table's items hold, and how
-// to find those items. The ids of officers and cases do not count as personal data here, because
-// they stay in the journals. The zero value is not a rule.
+// ErasureRule says whose personal data the items of a [Table] hold, and how to find those items when the data must be
+// erased. The IDs of officers and cases do not count as personal data here, because they stay in the journals anyway.
+// The zero value is invalid.
 type ErasureRule int
 
 const (
 	// Nobody means that the items hold no personal data.
 	Nobody ErasureRule = iota + 1
-	// OfficerByID means that an item is named by the id of the officer whose data it holds. [EraseOfficer]
-	// deletes that item.
+	// OfficerByID means that an item holds the data of one officer, and is stored under that officer's ID.
+	// [EraseOfficer] deletes the item.
 	OfficerByID
-	// DerivedFromNames means that the item with the empty name is a cache that was computed from the
-	// district's table [Name]. [EraseOfficer] deletes it if the officer has a name there.
+	// DerivedFromNames means that the item with the empty name is a cache computed from the district's [Name] table.
+	// [EraseOfficer] deletes the item if the officer is in that table.
 	DerivedFromNames
-	// OfficerInValue means that a value may mention any officer among other data. [EraseOfficer]
-	// needs an [Eraser] for the table.
+	// OfficerInValue means that a value may mention any officer among other data. The caller of [EraseOfficer] must
+	// supply an [Eraser] for the table.
 	OfficerInValue
-	// CaseByPrefix means that an item may quote any personal value of the case whose id begins its name.
-	// [EraseCase] deletes those items.
+	// CaseByPrefix means that an item may hold personal data from one case, and that the item's name begins with the
+	// case's ID. [EraseCase] deletes such items.
 	CaseByPrefix
-	// ErasedByOwner means that the items hold personal data, which the code that writes them erases at
-	// a time of its own. The table's comment must say when, and why no other rule fits.
+	// ErasedByOwner means that the items hold personal data, and that the code which writes them also erases them. The
+	// table's comment must say when they are erased, and why no other rule fits.
 	ErasedByOwner
 )
 
-// Eraser rewrites the items of one table so that they no longer hold the personal data of the
-// officer who is being forgotten. It reports whether any item held some.
+// Eraser is a callback for [EraseOfficer] that removes one officer's personal data from the items of one table. It
+// reports whether it found any such data.
 type Eraser func() (found bool, err error)
 
-// EraseOfficer erases an officer's personal data from the items of some districts, as the rule of
-// each table says. It reports whether the officer has an item in [Name], or an eraser found something.
-// The caller erases the item in Name afterwards, so an interrupted erasure can be repeated.
+// EraseOfficer erases an officer's personal data from the items of the given districts, according to each table's
+// [ErasureRule]. It reports whether there was anything to erase: a name in the [Name] table, or data that an eraser
+// found. It does not delete the name itself. The caller does that last, so that an interrupted erasure can be repeated.
 //
-// erasers must have an entry for each table whose rule is [OfficerInValue]. If one is missing, the
-// error is store.ErrInvalid.
+// Tables with the rule [OfficerInValue] have personal data inside values that this package cannot interpret. The
+// erasers map must supply a function to clean each such table. If one is missing, the error is store.ErrInvalid.
 func EraseOfficer(
 	ctx context.Context, s store.Items, districts []string, officer string, erasers map[Table]Eraser,
 ) (found bool, err error) {
@@ -63,7 +63,7 @@ func EraseOfficer(
 	}
 
 	for _, district := range districts {
-		// A cache that is derived from the district's names is deleted only if the officer's name can be in it.
+		// Caches derived from the district's names need to be deleted only if the officer is among those names.
 		hasName, err := Name.Has(ctx, s, district, officer)
 		if err != nil {
 			return false, err
@@ -76,8 +76,9 @@ func EraseOfficer(
 	return found, nil
 }
 
-// officerDeletions returns the deletions that the rules [OfficerByID] and [DerivedFromNames] ask for in one district.
-// hasName says whether the officer has an item in that district's table [Name].
+// officerDeletions returns the deletions, to be passed to [Write], that erase an officer's personal data in one
+// district. They cover the items stored under the officer's ID. Set hasName if the district stores the officer's name.
+// Items that are computed from the district's names and logins, such as [Metadata], are then deleted too.
 func officerDeletions(officer string, hasName bool) []store.Item {
 	var deletions []store.Item
 	for _, table := range tables {
@@ -91,8 +92,8 @@ func officerDeletions(officer string, hasName bool) []store.Item {
 	return deletions
 }
 
-// EraseCase deletes the items that may quote a personal value of a case: those of the case in each
-// table whose rule is [CaseByPrefix]. It writes nothing if there are none.
+// EraseCase deletes the items that may hold personal data from a case, such as officers' unsent forms. These are the
+// case's items in the tables whose rule is [CaseByPrefix]. It writes nothing if there are none.
 func EraseCase(ctx context.Context, s store.Items, key store.Key) error {
 	var deletions []store.Item
 	for _, table := range tables {
@@ -107,7 +108,9 @@ func EraseCase(ctx context.Context, s store.Items, key store.Key) error {
 		for _, item := range items {
 			if strings.HasPrefix(item.Name, key.Case.String()) {
 				deletion := table.Deletion(item.Name)
-				deletion.IsErasure = true // the case may have no other value whose erasure would remove the copies
+				// Ask the store to purge leftover copies of the value too. Write does not do so by itself in these
+				// tables, because their items change often and purging is slow.
+				deletion.IsErasure = true
 				deletions = append(deletions, deletion)
 			}
 		}

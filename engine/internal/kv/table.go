@@ -10,21 +10,23 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// WholeStore stands for the district of the items that concern all districts. No district can have this name.
+// WholeStore is used in place of a district's name for items that concern the whole store. No district can have this
+// name.
 const WholeStore = "*"
 
-// Table is one kind of stored item, with its rules for backup and erasure. Only this package can
-// declare one. Tables are comparable.
+// Table identifies one kind of key-value item, and holds the rules for backing up and erasing such items. All tables
+// are declared in this package. Table values are comparable.
 type Table struct {
 	kind        string
 	copy        Copy
 	erasureRule ErasureRule
 }
 
-// tables are all declared tables, in the order of their declarations.
+// tables lists all declared tables, in order of declaration.
 var tables []Table
 
-// declare adds a table to the list. It panics if the kind is taken or a rule is missing.
+// declare registers and returns a new table. The kind is the name under which the store keeps the table's items. It
+// panics if the kind is already declared or either rule is zero.
 func declare(kind string, copyRule Copy, erasureRule ErasureRule) Table {
 	_, isTaken := tableOf(kind)
 	if isTaken || copyRule == 0 || erasureRule == 0 {
@@ -36,7 +38,7 @@ func declare(kind string, copyRule Copy, erasureRule ErasureRule) Table {
 	return table
 }
 
-// tableOf returns the table of a kind, and whether there is one.
+// tableOf returns the table that was declared with the given kind, and reports whether there is one.
 func tableOf(kind string) (Table, bool) {
 	for _, table := range tables {
 		if table.kind == kind {
@@ -46,16 +48,17 @@ func tableOf(kind string) (Table, bool) {
 	return Table{}, false
 }
 
-// Kind returns the text that the store keeps as the kind of the table's items.
+// Kind returns the table's name in the store, which is the Kind field of its items.
 func (t Table) Kind() string { return t.kind }
 
-// Item returns an item for [Write]. An empty value makes it a deletion.
+// Item returns an item of the table, to be passed to [Write]. If value is empty, Write deletes the stored item.
 func (t Table) Item(name string, value []byte) store.Item {
 	return store.Item{Kind: t.kind, Name: name, Value: value}
 }
 
-// JSON returns an item for [Write] whose value is the JSON of v. The caller must know that v can be
-// encoded, as strings, numbers and the engine's own times can. Otherwise it must use [Table.Put].
+// JSON returns an item of the table, to be passed to [Write], whose value is v encoded as JSON. It ignores encoding
+// errors, so use it only for values that always encode, such as strings, numbers and the engine's own times. For other
+// values, use [Table.Put].
 func (t Table) JSON(name string, v any) store.Item {
 	value, _ := json.Marshal(v)
 	return t.Item(name, value)
@@ -64,7 +67,7 @@ func (t Table) JSON(name string, v any) store.Item {
 // Deletion returns an item that makes [Write] delete the stored item of that name.
 func (t Table) Deletion(name string) store.Item { return t.Item(name, nil) }
 
-// Put stores the JSON of v under a name, and replaces any earlier value.
+// Put encodes v as JSON and stores it under name, replacing any earlier value.
 func (t Table) Put(ctx context.Context, s store.Items, district, name string, v any) error {
 	value, err := json.Marshal(v)
 	if err != nil {
@@ -73,7 +76,7 @@ func (t Table) Put(ctx context.Context, s store.Items, district, name string, v 
 	return t.PutBytes(ctx, s, district, name, value)
 }
 
-// PutBytes stores a value as it is. An empty value deletes the item.
+// PutBytes stores value under name without encoding it. An empty value deletes the item.
 func (t Table) PutBytes(ctx context.Context, s store.Items, district, name string, value []byte) error {
 	return Write(ctx, s, district, t.Item(name, value))
 }
@@ -87,7 +90,7 @@ func (t Table) Delete(ctx context.Context, s store.Items, district string, names
 	return Write(ctx, s, district, deletions...)
 }
 
-// Bytes returns the value of an item as it is stored, or nil if there is no such item.
+// Bytes returns the undecoded value of an item, or nil if there is no such item.
 func (t Table) Bytes(ctx context.Context, s store.Items, district, name string) ([]byte, error) {
 	value, err := s.Item(ctx, t.kind, district, name)
 	switch {
@@ -105,13 +108,14 @@ func (t Table) Has(ctx context.Context, s store.Items, district, name string) (b
 	return value != nil, err
 }
 
-// Items returns the table's items in a district, or in all districts for "", without decoding them.
-// They are sorted by district and name.
+// Items returns the table's undecoded items in one district, or in all districts if district is "". They are sorted by
+// district and name.
 func (t Table) Items(ctx context.Context, s store.Items, district string) ([]store.Item, error) {
 	return s.Items(ctx, t.kind, district)
 }
 
-// Values returns the values of some items of one table and district, by name.
+// Values returns a map from each item's name to its value. The items should all belong to one table and one district,
+// so that their names are unique.
 func Values(items []store.Item) map[string][]byte {
 	values := make(map[string][]byte, len(items))
 	for _, item := range items {
@@ -120,8 +124,9 @@ func Values(items []store.Item) map[string][]byte {
 	return values
 }
 
-// Write atomically stores and deletes items of one district. The items may belong to different tables.
-// If one belongs to no table, Write stores nothing and returns store.ErrInvalid.
+// Write atomically stores and deletes items of one district. An item with an empty value is a deletion. The items may
+// belong to different tables. If any item belongs to no declared table, Write stores nothing and returns
+// store.ErrInvalid.
 func Write(ctx context.Context, s store.Items, district string, items ...store.Item) error {
 	items = slices.Clone(items)
 	for i, item := range items {
@@ -130,8 +135,9 @@ func Write(ctx context.Context, s store.Items, district string, items ...store.I
 			return fmt.Errorf("%w: no table is declared for items of kind %q", store.ErrInvalid, item.Kind)
 		}
 
-		// An erasure is slow and waits for readers, and items about a case are replaced all day. Their copies go only
-		// when something in the case is erased, so EraseCase sets the flag itself.
+		// For personal data, ask the store to purge leftover copies of the old value. Purging is slow and waits for
+		// readers, so skip it for items about a case, which are replaced all day. EraseCase sets the flag for those
+		// items when the case's data is erased.
 		if table.erasureRule != Nobody && table.erasureRule != CaseByPrefix {
 			items[i].IsErasure = true
 		}

@@ -4,133 +4,150 @@ import "github.com/motcua/motcua/engine/store"
 
 // The first argument of each declaration is stored with every item, so it must never change.
 
-// The tables that describe a district.
+// The tables that hold a district's configuration.
 var (
-	// Name holds each officer's display name and login under the officer's id. The register commits to each
-	// name, so the engine erases a name only after the register has recorded the erasure.
+	// Name holds each officer's display name and login, under the officer's ID. The configuration log has a hash of
+	// each name, so the engine erases a name only after the log has recorded the erasure.
 	Name = declare("name", ToBackup, ErasedByOwner)
-	// Metadata holds a summary of a district's register, with a checksum of each login, under the empty
-	// name. An audit compares it with the register, so a new or changed value for an old register needs a new table.
+	// Metadata holds a summary of a district's configuration log, under the empty name. The summary includes a checksum
+	// of each login. An audit recomputes the summary and compares it with the stored one, so a release that computes it
+	// differently must use a new table.
 	Metadata = declare("metadata", ToBackup, DerivedFromNames)
-	// Plan holds the district files and adoptions that are scheduled for a date. Each name begins with that date.
-	// The register has the digest of each.
+	// Plan holds the configuration changes that are scheduled for a later date. Each item's name begins with that date.
+	// The configuration log has the digest of each item.
 	Plan = declare("plan", ToBackup, OfficerInValue)
-	// Revision holds the digest of each district file that an engine was opened with, under the file's
-	// revision number. A "?" follows the digest until the file has been loaded completely.
+	// Revision records the district configuration files that engines have loaded at startup. It holds each file's
+	// digest, under the file's revision number. A "?" follows the digest until the file has been loaded completely.
 	Revision = declare("revision", ToBackup, Nobody)
-	// List held the external cases of 0.4.0. Its items remain only in the backups of that release.
+	// List is obsolete. Release 0.4.0 used it for lists of cases from other systems, and upgrading a database removes
+	// its items.
 	List = declare(store.ExternalListKind, Never, Nobody)
 )
 
-// The tables about the cases and the log of a district.
+// The tables about a district's cases and its log of journal entries.
 var (
-	// Draft holds the forms that officers have filled in but not sent, under CASE/OFFICER/EVENT.
+	// Draft holds the forms that officers have filled in but not submitted, under CASE/OFFICER/EVENT.
 	Draft = declare("draft", ToBackup, CaseByPrefix)
-	// Child holds the requests for child cases whose procedure the district does not run yet, under
-	// the id of the child.
+	// Child holds the requests for child cases that must wait because the district does not run their procedure yet.
+	// Each is stored under the child case's ID.
 	Child = declare(store.DeferredChildKind, ToAudit, Nobody)
-	// Successor holds the key of the case that continues a case in another district, under the id of the earlier one.
+	// Successor links a case to the case that continues it in another district. The name is the earlier case's ID, and
+	// the value is the later case's store.Key.
 	Successor = declare("successor", ToBackup, Nobody)
-	// Keys has one item, under the empty name, which is written before the district opens a case with a key.
+	// Keys marks a district in which callers identify cases by keys of their own choosing. Its only item has the empty
+	// name, and is written before the first such case is opened.
 	Keys = declare("keys", ToBackup, Nobody)
-	// Tree holds the hashes of each complete block of the district log, under the index of the block.
-	// Its items are a cache: they can be deleted at any time, and an audit reads none of them.
+	// Tree caches the Merkle tree hashes of each complete block of the district's log, under the block's index. Its
+	// items can be deleted at any time, and an audit does not read them.
 	Tree = declare("tree", ToBackup, Nobody)
-	// Checkpoint holds the seal of an audit copy, under the empty name, because such a copy lacks the secret
-	// to sign one. The backup writes it.
+	// Checkpoint is used in an audit copy (a backup for auditors, without personal data or secrets). It holds the
+	// signed root hashes of the district's logs, under the empty name. The backup writes the item, because the copy
+	// lacks the secret key for signing.
 	Checkpoint = declare("seal", ToBackup, Nobody)
-	// Damage holds, under the empty name in an audit copy, what the original's store had derived wrongly. The copy's
-	// store derives it anew, which would otherwise remove the evidence.
+	// Damage exists only in an audit copy. Under the empty name, it describes any corruption that was found in the
+	// original store's derived data. The copy recomputes that data, so the evidence would otherwise be lost.
 	Damage = declare("damage", Never, Nobody)
 )
 
-// The tables by which releases up to 0.6.0 inferred links between cases. Nothing reads them, and the upgrade deletes
-// their items. They stay declared so that a restore from an old backup or database does not bring the items back.
+// The tables that releases up to 0.6.0 used to infer links between cases. Nothing reads them, and upgrading a database
+// deletes their items. They stay declared so that restoring an old backup or database does not bring the items back.
 var (
 	_ = declare("voided", Never, Nobody)
 	_ = declare("pointer", Never, Nobody)
 	_ = declare("pointer-key", Never, Nobody)
 )
 
-// The tables of subscriptions and webhooks.
+// The tables for subscriptions and webhooks, which deliver journal entries to handlers and to other systems.
 var (
-	// Parked holds the cases that a subscription has failed to handle, under "SUBSCRIPTION CASE SESSION".
-	// The name of the subscription alone holds its latest request to retry.
+	// Parked holds the cases that a subscription has failed to handle and will retry, under "SUBSCRIPTION CASE WRITER".
+	// WRITER is a unique ID that keeps writers from overwriting each other's items. An item named only "SUBSCRIPTION"
+	// holds the latest request to retry that subscription's cases.
 	Parked = declare("parked", ToBackup, Nobody)
-	// DeadLetter holds what a destination has rejected for good: under "SUBSCRIPTION CASE" the earliest such entry of a
-	// case, and under an officer's id the address at which that officer's notifications were rejected.
+	// DeadLetter records deliveries that their destination has permanently rejected. Under "SUBSCRIPTION CASE" it holds
+	// the case's earliest rejected entry. Under an officer's ID it holds the address at which that officer's
+	// notifications were rejected.
 	DeadLetter = declare("dead-letter", ToBackup, OfficerByID)
-	// Rejecter has an item under the name of each subscription that has had a dead letter in the district, so that
-	// those of one case can be read by name.
+	// Rejecter lists the subscriptions that have had a dead letter in the district, one item under each subscription's
+	// name. With this list, the dead letters of a case can be read by name, without a scan.
 	Rejecter = declare("rejecter", ToBackup, Nobody)
-	// Webhook holds each webhook with its secret, under the id of the webhook.
+	// Webhook holds each webhook with its secret, under the webhook's ID.
 	Webhook = declare("webhook", ToBackup, Nobody)
 )
 
-// The tables of notifications.
+// The tables for the notifications that are sent to officers and applicants.
 var (
-	// Choice holds an officer's notification settings and telephone number, under the officer's id.
+	// Choice holds an officer's notification settings and telephone number, under the officer's ID.
 	Choice = declare("notification-choice", ToBackup, OfficerByID)
-	// PendingNotification holds references to the journal entries that an officer may have to be told about.
+	// PendingNotification holds references to the journal entries about which an officer may still have to be notified.
 	PendingNotification = declare("pending-notification", ToBackup, Nobody)
-	// Notified holds which cases an officer has been told about, under the officer's id.
+	// Notified records the cases about which an officer has been notified, under the officer's ID.
 	Notified = declare("told", ToBackup, Nobody)
-	// Sent holds what an applicant was last told, under the id of the case. It has a commitment to the address.
+	// Sent records the last notification to a case's applicant, under the case's ID. The applicant's address is stored
+	// only as a hash.
 	Sent = declare("sent", ToBackup, Nobody)
-	// Alert holds the security alerts that wait to be sent, each with the officer's former address and
-	// login, but no name. An alert is deleted once it is sent or has expired.
+	// Alert holds the security alerts that are waiting to be sent to officers. An alert may hold an address or login
+	// that the officer had before a change, but holds no name. It is deleted once it has been sent or has expired.
 	Alert = declare("alert", ToBackup, OfficerInValue)
 )
 
-// The tables of package signin. Their values refer to officers only by id.
+// The tables that package signin uses for authentication. Their values refer to officers only by ID.
 var (
-	// Credentials holds an officer's password hash and second factor, under the officer's id. It stays
-	// when the officer's name is erased, because the officer may still have a post.
+	// Credentials holds an officer's password hash and second factor, under the officer's ID. The item stays when the
+	// officer's name is erased, because the officer may still work in the district.
 	Credentials = declare("password", ToBackup, Nobody)
 	// Token holds the bearer tokens, each under the hash of its secret.
 	Token = declare("token", ToBackup, Nobody)
 	// Invitation holds the invitations to set a password, each under the hash of its secret.
 	Invitation = declare("invitation", ToBackup, Nobody)
-	// Session holds the sessions of browsers, each under the hash of its secret.
+	// Session holds the browser sessions, each under the hash of its secret.
 	Session = declare("session", ToBackup, Nobody)
-	// Seen holds the last activity of each session under the same hash, and the TOTP codes that were used.
+	// Seen holds the time of each session's last activity, under the same name as in Session. It also records which
+	// TOTP codes have been used.
 	Seen = declare("seen", ToBackup, Nobody)
-	// Setup holds the links that can create the first district, each under the hash of its secret.
+	// Setup holds the links that allow somebody to create the first district, each under the hash of its secret.
 	Setup = declare("setup", ToBackup, Nobody)
 	// SetupLease holds the leases of the nodes that are creating the first district.
 	SetupLease = declare("setup-lease", ToBackup, Nobody)
 )
 
-// The tables that concern the whole store. Their items are kept under [WholeStore], so a backup
-// of single districts contains none of them.
+// The tables that concern the whole store. Their items use [WholeStore] as their district, so a backup of selected
+// districts does not copy them.
 var (
-	// Clock holds the last trusted time, under the empty name.
+	// Clock holds the last time that the engine accepted as correct, under the empty name.
 	Clock = declare("clock", ToBackup, Nobody)
-	// Restore marks a store as a backup, and holds the epoch that each district must begin, under the
-	// empty name. Every backup writes its own. Other items say that epochs have begun lately, and which districts a
-	// partial backup was made of.
+	// Restore holds markers about backups and restores:
+	//
+	//   - The item with the empty name marks the store as a backup. It holds the epoch (generation of the database)
+	//     that each district must begin after a restore. Every backup writes this item anew.
+	//   - A second item records that an epoch has begun recently.
+	//   - A third item lists the districts in a partial backup.
 	Restore = declare("restore", Never, Nobody)
-	// AttachmentMark names the files by which engines recognise that they share one storage for attachments. A
-	// backup has attachments of its own.
+	// AttachmentMark holds the names of marker files, which engines use to check that they share one storage for
+	// attachments. It is not copied, because a backup has its own storage for attachments.
 	AttachmentMark = declare("attachment-mark", Never, Nobody)
-	// Probe briefly holds an item, under the empty name, by which a node finds out whether the database takes writes.
-	// To test the machine of one district, the item is kept under that district.
+	// Probe briefly holds an item, under the empty name, that a node writes to test whether the database accepts
+	// writes. To test the server that hosts one district, the item is stored under that district.
 	Probe = declare("probe", Never, Nobody)
-	// Withdrawal is the index of withdrawn versions that 0.4.0 kept. Nothing reads it.
+	// Withdrawal is the index of withdrawn procedure versions that release 0.4.0 kept. Nothing reads it.
 	Withdrawal = declare("withdrawal", ToBackup, Nobody)
-	// ReservedService has an item NAME@PROVINCE for each service that the operator has authorised for a province.
+	// ReservedService has an item named NAME@PROVINCE for each external service that the operator has authorised for a
+	// province.
 	ReservedService = declare("reserved-service", ToBackup, Nobody)
-	// Pause holds until when an unreachable destination gets no message, under the name of the destination.
+	// Pause holds the time until which no messages are sent to an unreachable destination, under the destination's
+	// name.
 	Pause = declare("pause", Never, Nobody)
-	// AuditQueue holds the audits that are queued or running, under DISTRICT or DISTRICT/auditors.
+	// AuditQueue holds the audits that are queued or running, under the audited district's ID. The suffix "/auditors"
+	// marks an audit whose report includes confidential cases.
 	AuditQueue = declare("audit-queue", Never, Nobody)
-	// AuditResult holds the last audit that has ended, under the same name. It refers to officers only by id.
+	// AuditResult holds the last finished audit, under the same name as in AuditQueue. It refers to officers only by
+	// ID.
 	AuditResult = declare("audit-result", Never, Nobody)
 	// ApplicantSession holds each applicant's latest session on the public pages, under the hash of their login.
 	ApplicantSession = declare("applicant-session", Never, Nobody)
-	// Subscribed has an item, under the name of a subscription, once that subscription has its cursors.
+	// Subscribed has an item under a subscription's name once the subscription's cursors (its positions in the
+	// districts' logs) have been created.
 	Subscribed = declare("subscribed", ToBackup, Nobody)
-	// SubscriptionsChanged gets a new random value, under the empty name, whenever running engines
-	// should read the webhooks and the parked cases again.
+	// SubscriptionsChanged gets a new random value, under the empty name, whenever running engines should reload the
+	// webhooks and the items of Parked.
 	SubscriptionsChanged = declare("subscriptions-changed", ToBackup, Nobody)
 )

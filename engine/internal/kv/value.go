@@ -13,7 +13,7 @@ type Decoded[T any] struct {
 	Value          T
 }
 
-// Get returns the decoded value of an item. If there is no such item, it returns the zero value,
+// Get reads the named item of table t and decodes its JSON value. If there is no such item, Get returns the zero value,
 // and found is false.
 func Get[T any](ctx context.Context, s store.Items, t Table, district, name string) (v T, found bool, err error) {
 	value, err := t.Bytes(ctx, s, district, name)
@@ -31,8 +31,8 @@ func Get[T any](ctx context.Context, s store.Items, t Table, district, name stri
 	return v, true, nil
 }
 
-// All returns the decoded items of a table in a district, or in all districts for "". They are sorted
-// by district and name. It fails if any of them cannot be decoded.
+// All reads and decodes the items of table t in one district, or in all districts if district is "". They are sorted by
+// district and name. All fails if any item cannot be decoded.
 func All[T any](ctx context.Context, s store.Items, t Table, district string) ([]Decoded[T], error) {
 	items, err := t.Items(ctx, s, district)
 	if err != nil {
@@ -50,8 +50,7 @@ func All[T any](ctx context.Context, s store.Items, t Table, district string) ([
 	return all, nil
 }
 
-// Decode returns the value of an item. If that is not the JSON of a T, the error is a
-// *store.CorruptError that names the item.
+// Decode decodes the JSON value of an item. If decoding fails, the error is a *store.CorruptError that names the item.
 func Decode[T any](item store.Item) (v T, err error) {
 	if err := json.Unmarshal(item.Value, &v); err != nil {
 		return v, item.Unreadable(err)

@@ -1,7 +1,8 @@
-// Package match finds the thing that a person means by what they typed: an id, a title or a name, with or without
-// diacritics. If nothing fits, the error suggests the nearest names.
+// Package match resolves text that a user typed to the ID of a unit, officer, procedure or similar thing. Commands and
+// queries use it so that they accept an ID, a title or a name, with or without diacritics. If nothing matches, the
+// error suggests the closest names.
 //
-// Collect the things that may be meant in [Candidates], and call [Candidates.Find].
+// Add the possible results to a [Candidates] list, and call [Candidates.Find].
 package match
 
 import (
@@ -14,18 +15,19 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// MaxSuggestions is how many candidates an error lists.
+// MaxSuggestions is the maximum number of candidates that an error message lists.
 const MaxSuggestions = 5
 
-// Candidate is something that people may mean, with the names that they may use for it.
+// Candidate is one possible result of a lookup by name, such as a unit or an officer.
 type Candidate struct {
 	ID      string
-	Title   i18n.Text // zero if it has none
-	aliases []string  // other names
-	gone    bool      // it no longer exists
+	Title   i18n.Text // zero if the candidate has no title
+	aliases []string  // other names that match
+	gone    bool      // the candidate existed once, but no longer does
 }
 
-// names returns everything that people may call the candidate.
+// names returns all strings that identify the candidate: its ID, its title in both languages, and its aliases. A
+// missing title gives empty strings.
 func (c *Candidate) names() []string {
 	return append([]string{c.ID, c.Title.VI, c.Title.EN}, c.aliases...)
 }
@@ -42,30 +44,36 @@ func (c *Candidate) Label() i18n.Text {
 	return i18n.Compose(func(in func(i18n.Text) string) string { return withID(in(c.Title)) })
 }
 
-// hasName reports whether a folded text is the candidate's id or one of its names.
+// hasName reports whether folded matches the candidate's ID, title or an alias. The caller must already have normalised
+// the text with [i18n.Fold].
 func (c *Candidate) hasName(folded string) bool {
 	return folded != "" && slices.ContainsFunc(c.names(), func(n string) bool { return i18n.Fold(n) == folded })
 }
 
-// Candidates are the things among which a name is looked up. The zero value is an empty list.
+// Candidates is a list in which to look up a name. The zero value is an empty list.
 type Candidates []Candidate
 
-// Add adds a candidate. gone says that the candidate no longer exists, so that an existing one takes precedence.
-// aliases are further names for it. The same id may be added more than once.
+// Add adds a candidate that can be found by its ID, its title or any of its aliases. Set gone if the candidate no
+// longer exists, such as a removed unit; an existing candidate with the same name then takes precedence. The same ID
+// may be added more than once.
 func (all *Candidates) Add(id string, gone bool, title i18n.Text, aliases ...string) {
 	*all = append(*all, Candidate{ID: id, Title: title, aliases: aliases, gone: gone})
 }
 
-// AddStates adds the states of a procedure.
+// AddStates adds each state of a procedure as a candidate. Set gone if these states are no longer current, so that a
+// current state with the same name takes precedence.
 func (all *Candidates) AddStates(m *procedure.Machine, gone bool) {
 	for _, s := range m.States {
 		all.Add(s.Name, gone, s.Title)
 	}
 }
 
-// Find returns the id of the one candidate that typed names. An exact id takes precedence over a name, and an
-// existing candidate over one that is gone. Find returns ErrInvalid if several candidates fit equally, and the
-// error of [Candidates.Unknown] if none fits. noun is the word that the error uses for a candidate.
+// Find returns the ID of the candidate that matches the text that a user typed. An exact ID matches first. Otherwise
+// IDs, titles and aliases are compared ignoring case, diacritics and punctuation, and existing candidates take
+// precedence over those that no longer exist.
+//
+// Find returns ErrInvalid if several candidates match equally well, and ErrNotFound with suggestions if none matches.
+// The noun tells the error message what was sought, such as a unit or an officer.
 func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 	folded := i18n.Fold(typed)
 	byPrecedence := []func(*Candidate) bool{
@@ -77,7 +85,7 @@ func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 	for _, fits := range byPrecedence {
 		var matches Candidates
 		for i := range all {
-			// An id that was added more than once is one candidate, and must not make the name ambiguous.
+			// Count each ID only once, so that an ID that was added twice does not make the name ambiguous.
 			if fits(&all[i]) && !matches.hasID(all[i].ID) {
 				matches = append(matches, all[i])
 			}
@@ -98,8 +106,8 @@ func (all Candidates) hasID(id string) bool {
 	return slices.ContainsFunc(all, func(c Candidate) bool { return c.ID == id })
 }
 
-// Unknown returns the ErrNotFound for a name that fits no candidate. Its hint lists up to [MaxSuggestions] of the
-// nearest candidates.
+// Unknown returns the ErrNotFound for typed text that matches no candidate. The error's hint suggests up to
+// [MaxSuggestions] of the closest candidates.
 func (all Candidates) Unknown(noun errs.Noun, typed string) error {
 	err := errs.New(errs.ErrNotFound, cmp.Or(notFound[noun], "no «%s»"), typed).About(noun)
 	if suggestions := all.nearest(i18n.Fold(typed)); len(suggestions) > 0 {
@@ -108,9 +116,9 @@ func (all Candidates) Unknown(noun errs.Noun, typed string) error {
 	return err
 }
 
-// nearest returns the candidates that may have been meant, the closest first. A candidate is near if few letters
-// differ, or if one name contains the other. If there are at most MaxSuggestions candidates, it returns all of
-// them.
+// nearest returns up to [MaxSuggestions] candidates to suggest for a mistyped name, closest first. The name must
+// already be normalised with [i18n.Fold]. A candidate qualifies if its name differs in only a few letters, or if one
+// name contains the other. If there are at most MaxSuggestions candidates in total, all of them qualify.
 func (all Candidates) nearest(folded string) Candidates {
 	var distinct Candidates
 	for _, c := range all {
@@ -128,21 +136,28 @@ func (all Candidates) nearest(folded string) Candidates {
 	return distinct[:min(len(distinct), MaxSuggestions)]
 }
 
-// Distances beyond any edit distance.
+// Special results of Candidate.distance. They are larger than any realistic edit distance, so these candidates sort
+// last.
 const (
 	distanceContained = 1 << 8 // one text contains the other
 	distanceUnrelated = 1 << 10
 )
 
-// distance returns how far a folded text is from the closest of the candidate's names.
+// distance measures how well a mistyped name matches the candidate, for ranking suggestions. Smaller is better. The
+// name must already be normalised with [i18n.Fold]. It is compared with the candidate's ID, title and aliases, and the
+// best result counts:
+//
+//   - the edit distance, if the two differ in only a few letters;
+//   - distanceContained, if one contains the other;
+//   - otherwise distanceUnrelated.
 func (c *Candidate) distance(folded string) int {
-	// One or two letters occur in too many names to be a sign of anything.
+	// Require at least three bytes, because one or two letters occur in too many names.
 	contains := func(whole, part string) bool { return len(part) > 2 && strings.Contains(whole, part) }
 
 	best := distanceUnrelated
 	for _, name := range c.names() {
 		name = i18n.Fold(name)
-		// A missing title is an empty name, which must not count as a perfect match for an empty input.
+		// Skip a missing title, which would otherwise be a perfect match for empty input.
 		if name == "" {
 			continue
 		}
@@ -157,7 +172,8 @@ func (c *Candidate) distance(folded string) int {
 	return best
 }
 
-// List joins the labels of the first limit candidates with commas, and adds an ellipsis if there are more.
+// List formats the candidates as a comma-separated list for an error message. It shows at most limit candidates, and
+// adds an ellipsis if there are more.
 func (all Candidates) List(limit int) i18n.Text {
 	var labels []i18n.Text
 	for i := range all {
@@ -170,7 +186,7 @@ func (all Candidates) List(limit int) i18n.Text {
 	return i18n.Join(labels, ", ")
 }
 
-// notFound has the message of [Candidates.Unknown] for each noun.
+// notFound holds the error message that [Candidates.Unknown] uses for each kind of thing.
 var notFound = map[errs.Noun]i18n.Msg{
 	errs.NounDistrict:   "mistyped::no district «%s»",
 	errs.NounUnit:       "no unit «%s»",

@@ -1,5 +1,9 @@
-// Package merkle keeps the hashes from which package tlog computes the roots and proofs of an
-// RFC 6962 tree. A [Tree] keeps all of them, and a [Stream] only those that the next root needs.
+// Package merkle builds RFC 6962 Merkle trees in memory. The engine uses them to create checkpoints (signed hashes of a
+// district's logs), and the audit uses them to verify checkpoints. Package tlog does the hashing; this package stores
+// the hashes.
+//
+// A [Tree] keeps all hashes, so it supports proofs. A [Stream] keeps only the hashes needed to compute the current
+// root.
 package merkle
 
 import (
@@ -8,16 +12,17 @@ import (
 	"golang.org/x/mod/sumdb/tlog"
 )
 
-// EntryLeaf returns the hash of the leaf of a journal entry, which has the entry's hash and the
-// number of its case.
+// EntryLeaf returns the Merkle leaf hash for a journal entry. It covers the entry's own hash and the number of the
+// entry's case.
 func EntryLeaf(hash [32]byte, number string) tlog.Hash {
 	return tlog.RecordHash(append(hash[:], number...))
 }
 
-// RecordLeaf returns the hash of the leaf of a register record, which has the record's hash.
+// RecordLeaf returns the Merkle leaf hash for a record of a configuration log, given the record's own hash.
 func RecordLeaf(hash [32]byte) tlog.Hash { return tlog.RecordHash(hash[:]) }
 
-// Tree is a tree in memory. The zero value is empty.
+// Tree is an in-memory Merkle tree. It keeps all its hashes, so it can supply proofs and the root for any earlier size.
+// The zero value is an empty tree.
 type Tree struct {
 	size   int64
 	hashes []tlog.Hash
@@ -32,7 +37,7 @@ func (t *Tree) Append(leaf tlog.Hash) {
 // Size returns the number of leaves.
 func (t *Tree) Size() int64 { return t.size }
 
-// Root returns the root of the first n leaves. It panics unless n is from 0 to the size.
+// Root returns the root hash of the tree formed by the first n leaves. It panics unless 0 <= n <= t.Size().
 func (t *Tree) Root(n int64) tlog.Hash { return must(tlog.TreeHash(n, t)) }
 
 // ReadHashes implements [tlog.HashReader].
@@ -47,15 +52,16 @@ func (t *Tree) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	return hashes, nil
 }
 
-// Stream computes the root of a growing tree in constant memory. The zero value is empty.
+// Stream computes the root hash of a growing Merkle tree in constant memory. Unlike a [Tree], it cannot supply proofs
+// or earlier roots. The zero value is an empty tree.
 type Stream struct {
 	size int64
-	edge [64]tlog.Hash // the last complete subtree of each height
+	edge [64]tlog.Hash // the hash of the last complete subtree of each height
 }
 
-// Append adds a leaf.
+// Append adds a leaf to the tree.
 func (s *Stream) Append(leaf tlog.Hash) {
-	// The new hashes are those of the subtrees that the leaf completes, by height, beginning with the leaf itself.
+	// Get the hash of each subtree that the leaf completes, indexed by height. Height 0 is the leaf itself.
 	completed := must(tlog.StoredHashesForRecordHash(s.size, leaf, tlog.HashReaderFunc(s.readEdge)))
 	copy(s.edge[:], completed)
 	s.size++
@@ -64,12 +70,14 @@ func (s *Stream) Append(leaf tlog.Hash) {
 // Size returns the number of leaves.
 func (s *Stream) Size() int64 { return s.size }
 
-// Root returns the root of the leaves so far.
+// Root returns the root hash of the leaves appended so far.
 func (s *Stream) Root() tlog.Hash {
 	return must(tlog.TreeHash(s.size, tlog.HashReaderFunc(s.readEdge)))
 }
 
-// readEdge reads hashes of the tree's right edge, which are all that Append and Root ask for.
+// readEdge supplies stored hashes to package tlog. Each index identifies a subtree, but readEdge uses only the
+// subtree's height (its level), and returns the hash of the last complete subtree of that height. This is enough,
+// because Append and Root ask only for those subtrees, which form the tree's right edge.
 func (s *Stream) readEdge(indexes []int64) ([]tlog.Hash, error) {
 	hashes := make([]tlog.Hash, len(indexes))
 	for i, index := range indexes {
@@ -79,7 +87,8 @@ func (s *Stream) readEdge(indexes []int64) ([]tlog.Hash, error) {
 	return hashes, nil
 }
 
-// must panics at an error, which only a request for leaves that were never added can cause.
+// must returns v, and panics if err is not nil. In this package, an error can come only from asking for leaves that
+// were never added.
 func must[T any](v T, err error) T {
 	if err != nil {
 		panic(err)

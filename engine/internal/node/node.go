@@ -1,31 +1,33 @@
-// Package node assembles what one process needs to run the cases of a store. A [Node] does no work itself: it builds
-// its parts, connects them, and holds them in named fields.
+// Package node constructs and connects the components that one process needs to run the cases in a store. Package core
+// creates a [Node] when an engine is opened. The Node does no work itself; callers use the components in its fields:
 //
 //	n := node.New(node.Config{Store: s, Log: log, LocalNow: time.Now, Lease: 5 * time.Second})
 //	go n.Scheduler.Run(ctx, time.Second)
 //	tx, err := n.Cases.Load(ctx, txn.Target{Key: key, At: now}) // then Decide and Commit
 //
-// The parts are in the packages below this one. Each imports only those that are listed before it:
+// The components are in subpackages. Each subpackage may import only those listed before it:
 //
 //   - catalogue compiles, caches and publishes the versions of procedures.
-//   - directory lists the districts, caches their registers, and reads many districts without waiting for a slow one.
+//   - directory lists the districts, caches their configuration logs, and reads many districts without waiting for a
+//     slow one.
 //   - health records which work is failing or late.
-//   - clock tells the time, and whether to trust it.
-//   - epoch detects a store that went back in time.
-//   - cursor keeps positions in logs, and leases on named work.
-//   - txn loads one case, has a command decided, and commits the result.
-//   - logtree builds the Merkle trees for seals.
-//   - summary builds and counts the summaries that lists and reports read.
-//   - subscription hands entries to the handlers of a program.
-//   - scheduler fires timers, delivers messages between cases and corrects cases, under a district's lease.
-//   - projection does the scheduler's work in memory, for a query.
+//   - clock supplies the current time, and checks whether it can be trusted.
+//   - epoch detects that the store has reverted to an earlier state, as after a restore.
+//   - cursor stores readers' positions in logs, and leases on background work.
+//   - txn loads one case, runs a command on it, and commits the result.
+//   - logtree builds the Merkle trees for checkpoints.
+//   - summary builds and totals the case summaries that lists and reports read.
+//   - subscription delivers journal entries to a program's handlers.
+//   - scheduler fires timers, delivers messages between cases, and updates cases after configuration changes. It holds
+//     a lease on a district while doing so.
+//   - overlay does the scheduler's pending work in memory, so that a query sees current results.
 //
-// Three things must reach a later part from an earlier one, and [New] connects them. Commits and damaged cases are
-// reported to the scheduler. A clock that is trusted again lets package epoch finish a restore. And a store that went
-// back in time clears the caches of all parts, through Node.Caches.
+// In three places an earlier package must notify a later one, so [New] installs callbacks. Package txn reports commits
+// and damaged cases to the scheduler. Package clock lets package epoch finish a restore once the time is trusted again.
+// Package epoch clears all caches, through Node.Caches, when the store has reverted.
 //
-// A node knows no caller and checks no right. It holds no rules of procedures, which are in package casefile, and
-// presents nothing to people.
+// A node does not identify callers, check access rights or format anything for people. The rules for executing a
+// procedure are in package decider.
 package node
 
 import (
@@ -49,30 +51,31 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Config says what a Node works with.
+// Config holds the dependencies and settings of a [Node].
 type Config struct {
-	// Store is the database of the node's districts.
+	// Store is the database that holds the districts and their cases.
 	Store store.Store
-	// Attachments stores uploaded files. It is nil if there are none or they must not be touched.
+	// Attachments stores uploaded files. It is nil if there is no such storage, or if the node must not touch it.
 	Attachments store.Attachments
-	// Log gets the failures of background work.
+	// Log receives reports of failures in background work.
 	Log *slog.Logger
-	// LocalNow is this machine's clock.
+	// LocalNow returns the time on this machine's clock.
 	LocalNow func() time.Time
-	// Skew is how far the store's clock may differ from LocalNow. If it is negative, the store's clock is ignored.
+	// Skew is the largest allowed difference between the store's clock and LocalNow. If Skew is negative, the store's
+	// clock is ignored.
 	Skew time.Duration
-	// Virtual is set if the store has a virtual clock, which never moves by itself.
+	// Virtual is true if the store has a virtual clock, which moves only when it is explicitly advanced.
 	Virtual bool
-	// Lease is how long a lease lasts.
+	// Lease is how long the node's exclusive claim on a piece of background work lasts unless it is renewed.
 	Lease time.Duration
 }
 
-// Node is one process's share of the engine over a store. It is safe for concurrent use, and its fields must not be
-// changed.
+// Node holds the components that one process uses to run the cases in a store. Several nodes may share a store. A Node
+// is safe for concurrent use, and its fields must not be modified.
 type Node struct {
 	Config
-	// Caches is the group of the caches of the node and of whoever uses it. It is cleared when the store has gone
-	// back in time.
+	// Caches groups the caches of the node and of the code that uses the node. All of them are cleared when the store
+	// reverts to an earlier state, as after a restore.
 	Caches cache.Group
 
 	Machines      *catalogue.Machines
@@ -91,18 +94,19 @@ type Node struct {
 	Previewer     *overlay.Previewer
 }
 
-// New returns a node that shares nothing with another. It starts nothing.
+// New returns a node with its own components and caches. It does not start any background work.
 func New(config Config) *Node {
 	n := &Node{Config: config}
 	n.build(nil)
 	return n
 }
 
-// Over returns a node for one query, which reads through an overlay of n's store and writes only to that overlay. Its
-// clock stands at the overlay's instant, and its messages between cases arrive at the instant they were sent.
+// Over returns a temporary node for a single query. The node uses the given overlay, an in-memory layer over the store,
+// so its writes are never saved. Its clock is stopped at the overlay's time, and messages between cases are delivered
+// without delay. Set isPast if the overlay shows an earlier time.
 //
-// It shares n's procedures and directory. It shares n's registers too, unless isPast says that the overlay shows an
-// earlier time, when they were shorter. It has no attachments, no subscriptions and none of the cases that n wrote last.
+// The new node shares the compiled procedures and the directory of districts with n. For a query about the present, it
+// also shares the cached configuration logs. It has no attachments or subscriptions.
 func (n *Node) Over(overlay *overlay.Overlay, isPast bool) *Node {
 	derived := &Node{
 		Config:    Config{Store: overlay, Log: n.Log, LocalNow: n.LocalNow, Virtual: true, Lease: n.Lease},
@@ -116,7 +120,8 @@ func (n *Node) Over(overlay *overlay.Overlay, isPast bool) *Node {
 	return derived
 }
 
-// ForCopy returns a node over a store into which n's is being copied. It shares only n's procedures.
+// ForCopy returns a node for the store that a backup or a restore writes to. The new node looks up procedures through
+// n.Machines, and so in the source store. All its other components are its own.
 func (n *Node) ForCopy(to store.Store) *Node {
 	target := &Node{
 		Config:   Config{Store: to, Log: n.Log, LocalNow: n.LocalNow, Skew: -1, Virtual: true},
@@ -126,7 +131,9 @@ func (n *Node) ForCopy(to store.Store) *Node {
 	return target
 }
 
-// NewProjector returns a projector for a node from [Node.Over]. until and isPast are those of its overlay.
+// NewProjector returns a projector, which brings cases up to date for a query by running their due timers and
+// undelivered messages in memory. The node must come from [Node.Over]. The until parameter is the time that the node's
+// overlay shows, and isPast says whether that time is in the past.
 func NewProjector(n *Node, until time.Time, isPast bool) *overlay.Projector {
 	config := overlay.Config{
 		Store:      n.Store,
@@ -139,10 +146,13 @@ func NewProjector(n *Node, until time.Time, isPast bool) *overlay.Projector {
 	return overlay.NewProjector(config, until, isPast)
 }
 
-// build makes the parts that the node does not share with another; the shared ones are set already. [Node.Over] calls
-// it for a single query, so it must stay cheap. below are then the cases of the node that is asked, and otherwise nil.
+// build creates and connects the node's components. It keeps Machines, Directory and ConfigLogs if they are already
+// set, so that they can be shared with another node.
+//
+// [Node.Over] builds a temporary node for every query, so build must stay cheap. For such a node, the below parameter
+// is the Cases component of the permanent node. Otherwise it is nil.
 func (n *Node) build(below *txn.Cases) {
-	// In a query, a message between cases that is still undelivered arrives at the instant it was sent.
+	// In a query, an undelivered message between cases is treated as having arrived at the time when it was sent.
 	instantDelivery := below != nil
 
 	if n.Machines == nil {
@@ -171,7 +181,7 @@ func (n *Node) build(below *txn.Cases) {
 		LocalNow:   n.LocalNow,
 		Skew:       n.Skew,
 		Virtual:    n.Virtual,
-		// This is a closure because n.Epochs is not built yet.
+		// Use a closure, because n.Epochs is not set yet.
 		WhenTrusted: func(ctx context.Context) error { return n.Epochs.FinishOwedRestore(ctx) },
 	})
 	n.Epochs = epoch.New(epoch.Config{
@@ -237,7 +247,7 @@ func (n *Node) build(below *txn.Cases) {
 	n.Relay = n.Scheduler.Relay()
 	n.Previewer = overlay.NewPreviewer(n.Cases, n.Scheduler)
 
-	// These join first, so they are empty by the time that the caches which are computed from them are cleared.
+	// Register these caches first, so that they are cleared before the caches that are computed from them.
 	n.Caches.Add(
 		n.Scheduler.ClearCache,
 		n.ConfigLogs.ClearCache,

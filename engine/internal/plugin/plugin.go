@@ -1,8 +1,9 @@
-// Package plugin lets a plugin take part in the engine's work, without the engine knowing the plugin.
+// Package plugin defines the hooks through which the engine calls optional features, such as notifications, webhooks
+// and audits, without importing them.
 //
-// A plugin fills in its [Hooks] when it is attached, and adds them to the engine of package core. The engine keeps them
-// in a [List], and calls them in the order in which the plugins were attached. Recurring work is not a hook, but a
-// job of package node.
+// When a plugin is attached, it fills in a [Hooks] value and passes it to the AddHooks method of the engine in package
+// core. The engine keeps the hooks in a [List], and calls them in the order in which the plugins were attached. For
+// recurring work, a plugin adds a job to the node's scheduler instead.
 package plugin
 
 import (
@@ -18,59 +19,66 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Hooks has the functions of one plugin. Any of them may be nil. All must be safe for concurrent use.
+// Hooks holds the callbacks of one plugin. Any callback may be nil, and all must be safe for concurrent use.
 type Hooks struct {
-	// Scan brings the plugin's subscriptions up to date with what any engine has stored. It is called whenever a
-	// change is announced, and also at regular intervals.
+	// Scan reloads the plugin's event subscriptions, such as webhooks, which another engine on the same store may have
+	// changed. It is called whenever a change is announced, and also at regular intervals.
 	Scan func(ctx context.Context) error
-	// Appended is called after records have been added to a district's register. by is their author.
+	// Appended is called after records have been added to a district's configuration log. The by argument is their
+	// author.
 	Appended func(ctx context.Context, before, after *configlog.State, by string) error
-	// Renaming is called before the items in names replace the names of some officers. It may be called
-	// again for the same change. It returns further items, which are stored together with the names.
+	// Renaming is called before officers' names are changed. The names argument holds the store items with the new
+	// names. Renaming may return further items, such as a security alert, to be stored together with the names. It may
+	// be called more than once for the same change.
 	Renaming func(
 		ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
 	) ([]store.Item, error)
-	// Wake is called after the items that Renaming returned have been stored in a district, and after an approval.
+	// Wake tells the plugin that it may have new work in a district. It is called after the items from Renaming have
+	// been stored, and after an administrator approves a restored database.
 	Wake func(district string)
-	// BeforeEraseOfficer is called before by erases an officer's personal data. An error prevents the erasure.
+	// BeforeEraseOfficer is called before an officer's personal data is erased. The by argument is the person who
+	// erases it. An error prevents the erasure.
 	BeforeEraseOfficer func(ctx context.Context, district, officer, by string) error
-	// Reset is called when by has issued an invitation that can replace an officer's password. invitation is the id
-	// of the invitation, not its secret.
+	// Reset is called when somebody has issued an invitation link that can replace an officer's password. The
+	// invitation argument is the link's id, not its secret, and by is the issuer.
 	Reset func(ctx context.Context, district, officer, invitation, by string) error
-	// NotificationStatus says whether the applicant of a case has been told what is true of it now. It returns nil if there is
-	// nothing to say. c includes the case's journal.
+	// NotificationStatus reports whether the applicant has been notified of the current status of a case. It returns
+	// nil if there is nothing to report. The case's journal is already loaded.
 	NotificationStatus func(ctx context.Context, c *presenter.Case) (*view.ApplicantNotification, error)
-	// Alerts returns what can expire or has stalled in the plugin, in all districts. now is the engine's time. A server
-	// calls it every few seconds, so it should take one read of the store. With an error it returns what it could read.
+	// Alerts returns warnings about anything in the plugin that has stalled or can expire, across all districts. The
+	// now argument is the engine's time. A server calls Alerts every few seconds, so it should need only one read of
+	// the store. On an error, it also returns the alerts that it could read.
 	Alerts func(ctx context.Context, now time.Time) ([]adminview.Alert, error)
-	// Resends returns how many messages the plugin will send to the applicants of a district's own log once that
-	// district is approved. Administrators see the sum, so it must not count confidential cases.
+	// Resends returns how many messages the plugin is waiting to send to the applicants of a district's own cases.
+	// Sending is paused after a database restore, and an administrator sees this number before approving the restored
+	// database. The number must therefore exclude confidential cases.
 	Resends func(ctx context.Context, district string) (int, error)
 
-	// The remaining fields answer what a feature's client asks of its own plugin.
+	// The remaining fields do not report anything to the plugin. They let the rest of the engine find out how the
+	// plugin is configured.
 
-	// CheckWebhook returns an error if the plugin will refuse to post to an address.
+	// CheckWebhook returns an error if the plugin would refuse to post to the URL.
 	CheckWebhook func(url string) error
-	// RunsAudits says that the plugin runs the audits that are requested.
+	// RunsAudits is true if the plugin runs requested audits in the background.
 	RunsAudits bool
-	// Senders says how the plugin can send notifications.
+	// Senders lists the ways in which the plugin can send notifications.
 	Senders Senders
 }
 
-// Senders says which senders of notifications are configured.
+// Senders says which ways of sending notifications are configured: e-mail, and a gateway for messages to telephones.
 type Senders struct{ HasMail, HasGateway bool }
 
-// List has the hooks of all plugins of an engine. It must not change once the engine is open. Each method calls the
-// function of the same name in the hooks of every plugin and, unless it says otherwise, stops at the first error.
+// List holds the hooks of all the plugins attached to an engine. It must not change once the engine is open. Most
+// methods call the hook of the same name in each plugin, and stop at the first error unless documented otherwise.
 type List []Hooks
 
-// Scans reports whether any plugin has a Scan function.
+// Scans reports whether any plugin has a Scan hook.
 func (l List) Scans() bool {
 	return slices.ContainsFunc(l, func(hooks Hooks) bool { return hooks.Scan != nil })
 }
 
-// Scan calls [Hooks].Scan. It continues after an error, because plugins do not depend on each other, and
-// returns the first.
+// Scan asks each plugin to reload its event subscriptions. It continues after an error, because plugins do not depend
+// on each other, and returns the first error.
 func (l List) Scan(ctx context.Context) (err error) {
 	for _, hooks := range l {
 		if hooks.Scan != nil {
@@ -80,7 +88,8 @@ func (l List) Scan(ctx context.Context) (err error) {
 	return err
 }
 
-// Appended calls [Hooks].Appended.
+// Appended tells each plugin that records were added to a district's configuration log. The by argument is the author
+// of the records. Appended stops at the first error.
 func (l List) Appended(ctx context.Context, before, after *configlog.State, by string) error {
 	for _, hooks := range l {
 		if hooks.Appended == nil {
@@ -93,7 +102,9 @@ func (l List) Appended(ctx context.Context, before, after *configlog.State, by s
 	return nil
 }
 
-// Renaming calls [Hooks].Renaming, and returns the items of all plugins.
+// Renaming tells each plugin that officers' names are about to change, and returns the items that the plugins want
+// stored with the new names. The names argument holds the store items with those names, and by is the author of the
+// change. Renaming stops at the first error.
 func (l List) Renaming(
 	ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
 ) (all []store.Item, err error) {
@@ -110,7 +121,7 @@ func (l List) Renaming(
 	return all, nil
 }
 
-// Wake calls [Hooks].Wake.
+// Wake tells each plugin that it may have new work in a district, such as messages to send.
 func (l List) Wake(district string) {
 	for _, hooks := range l {
 		if hooks.Wake != nil {
@@ -119,7 +130,8 @@ func (l List) Wake(district string) {
 	}
 }
 
-// BeforeEraseOfficer calls [Hooks].Forgetting.
+// BeforeEraseOfficer tells each plugin that an officer's personal data is about to be erased. The by argument is the
+// person who erases it. If any plugin returns an error, the erasure must not go ahead.
 func (l List) BeforeEraseOfficer(ctx context.Context, district, officer, by string) error {
 	for _, hooks := range l {
 		if hooks.BeforeEraseOfficer == nil {
@@ -132,7 +144,8 @@ func (l List) BeforeEraseOfficer(ctx context.Context, district, officer, by stri
 	return nil
 }
 
-// Reset calls [Hooks].Reset.
+// Reset tells each plugin that somebody has issued an invitation link that can replace an officer's password. The
+// invitation argument is the link's id, and by is the issuer. Reset stops at the first error.
 func (l List) Reset(ctx context.Context, district, officer, invitation, by string) error {
 	for _, hooks := range l {
 		if hooks.Reset == nil {
@@ -145,7 +158,8 @@ func (l List) Reset(ctx context.Context, district, officer, invitation, by strin
 	return nil
 }
 
-// NotificationStatus calls [Hooks].Told, and returns the first answer that is not nil.
+// NotificationStatus asks the plugins whether the applicant has been notified of the current status of a case. It
+// returns the first non-nil answer, or nil if no plugin has one.
 func (l List) NotificationStatus(ctx context.Context, c *presenter.Case) (*view.ApplicantNotification, error) {
 	for _, hooks := range l {
 		if hooks.NotificationStatus == nil {
@@ -163,8 +177,8 @@ func (l List) NotificationStatus(ctx context.Context, c *presenter.Case) (*view.
 	return nil, nil
 }
 
-// Alerts calls [Hooks].Alerts, and returns the alerts of all plugins. It continues after an error, and returns the
-// first.
+// Alerts collects every plugin's warnings about things that have stalled or can expire. It continues after an error,
+// and returns the first error along with the alerts that were found.
 func (l List) Alerts(ctx context.Context, now time.Time) (all []adminview.Alert, err error) {
 	for _, hooks := range l {
 		if hooks.Alerts != nil {
@@ -176,7 +190,9 @@ func (l List) Alerts(ctx context.Context, now time.Time) (all []adminview.Alert,
 	return all, err
 }
 
-// Resends returns the sum of [Hooks].Resends.
+// Resends returns the total number of messages that the plugins are waiting to send to a district's applicants. After a
+// database restore, sending is paused until an administrator approves the restored database. The administrator sees
+// this number before approving.
 func (l List) Resends(ctx context.Context, district string) (sum int, err error) {
 	for _, hooks := range l {
 		if hooks.Resends == nil {
@@ -191,7 +207,7 @@ func (l List) Resends(ctx context.Context, district string) (sum int, err error)
 	return sum, nil
 }
 
-// CheckWebhook calls [Hooks].CheckWebhook.
+// CheckWebhook returns an error if any plugin would refuse to post to the webhook URL.
 func (l List) CheckWebhook(url string) error {
 	for _, hooks := range l {
 		if hooks.CheckWebhook == nil {
@@ -209,7 +225,7 @@ func (l List) RunsAudits() bool {
 	return slices.ContainsFunc(l, func(hooks Hooks) bool { return hooks.RunsAudits })
 }
 
-// Senders returns the senders that any plugin has.
+// Senders returns the ways of sending notifications that at least one plugin offers.
 func (l List) Senders() (all Senders) {
 	for _, hooks := range l {
 		all.HasMail = all.HasMail || hooks.Senders.HasMail

@@ -10,10 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// statusToPay is the national status of a case whose applicant has to pay.
+// statusToPay is the code, in the national list of case statuses, for a case that waits for the applicant to pay.
 const statusToPay procedure.NationalStatus = 6
 
-// Asking returns the case, if it needs the applicant, and its Parts. The earliest due comes first.
+// Asking returns the cases that are waiting for the applicant to do something. These are the descendant cases in
+// c.Parts, and c itself if it is waiting too. They are sorted by the applicant's deadline, earliest first.
 func (c *Case) Asking() []*Case {
 	var all []*Case
 	if c.NeedsApplicant() {
@@ -27,8 +28,8 @@ func (c *Case) Asking() []*Case {
 	return all
 }
 
-// AskTitle says what a case that needs the applicant is waiting for. It is never the duty of the state, which is
-// written for officers.
+// AskTitle returns a short heading, such as "Pay the fee", that tells the applicant what the case needs from them. Call
+// it only for a case that is waiting for the applicant.
 func (c *Case) AskTitle() string {
 	state := c.Machine.State(c.File.State)
 	fee, _ := c.FeeToPay()
@@ -39,36 +40,43 @@ func (c *Case) AskTitle() string {
 	switch {
 	case len(c.File.Lacks) > 0:
 		return c.tr("Send the missing documents")
-	case fee != nil || state.IsPayment(): // a fee may be due by the national status alone, or have no amount set
+	// Check both, because a fee can be due outside a payment state, and a payment state may have no amount.
+	case fee != nil || state.IsPayment():
 		return c.tr("Pay the fee")
-	case state.NationalStatus.NeedsApplicant(): // its standard words suit better than a title for officers
+	case state.NationalStatus.NeedsApplicant(): // the standard wording suits applicants better than the state's title
 		return state.NationalStatus.Text().In(c.Lang)
-	case state.Title != state.Duty: // a state without a title has its duty as one
+	// Use the state's title only if it has one of its own. Otherwise Title is a copy of Duty, the description of the
+	// work, which is written for officers.
+	case state.Title != state.Duty:
 		return state.Title.In(c.Lang)
 	case slices.ContainsFunc(state.Transitions, isAnswer):
 		return c.tr("Give us your answer")
-	default: // the applicant has no move here, except perhaps to withdraw
+	default: // the applicant has no transition here, except perhaps to withdraw
 		return c.tr("Contact the desk")
 	}
 }
 
-// AskReason returns what the office wrote to the applicant when it last asked them for something in the current state,
-// or "". The reason of a move that requests no document and issues no letter is the office's own. It needs Private.
+// AskReason returns the explanation that the office gave the applicant in its latest request for documents or formal
+// notice. Such an entry lists the missing documents in Lacks, or issues a printed request or notice. The reasons given
+// for other transitions are internal, and are never returned.
+//
+// AskReason looks back only to the entry that began the current state, and returns "" if there is no such explanation.
+// c.Private must be loaded.
 func (c *Case) AskReason() string {
 	for _, e := range slices.Backward(journal.WithoutTakenBack(c.Entries)) {
 		isRequest := len(e.Lacks) > 0 || slices.Contains(e.Issued, procedure.SupplementRequest)
 		if isRequest || slices.Contains(e.Issued, procedure.Notice) {
 			return c.reasonForApplicant(&e)
 		}
-		if e.Kind.ChangesState() { // an earlier request belongs to another wait
+		if e.Kind.ChangesState() { // any earlier request belongs to a previous state
 			break
 		}
 	}
 	return ""
 }
 
-// FeeToPay returns the fee that the case is waiting for, also as people write it. It returns nil and "" unless the
-// state waits for a payment and the fee is set.
+// FeeToPay returns the fee that the applicant must pay now, both as a number and formatted for display. It returns nil
+// and "" if the case is not waiting for a payment, or if the amount is not set.
 func (c *Case) FeeToPay() (amount *int64, text string) {
 	state := c.Machine.State(c.File.State)
 	isPayment := state.IsPayment() || state.NationalStatus == statusToPay
@@ -85,14 +93,16 @@ func (c *Case) FeeToPay() (amount *int64, text string) {
 	return &fee, c.written(procedure.FeeDue, written)
 }
 
-// IsAnswer reports whether a move of a state could answer what that state asks of the applicant. One that withdraws
-// the case does not, nor does one that the procedure offers everywhere. It needs Definition.
+// IsAnswer reports whether a transition could be the applicant's reply to what a state asks of them, such as supplying
+// documents. Withdrawing the application is not a reply. Nor is a transition that the procedure offers in every state,
+// because it has nothing to do with this state's request. c.Definition must be loaded.
 func (c *Case) IsAnswer(state *procedure.State, transition *procedure.Transition) bool {
 	isOfEvent := func(own procedure.TransitionDef) bool { return own.Event == transition.Event }
 	return slices.ContainsFunc(c.Definition.State(state.Name).Transitions, isOfEvent) && !c.Machine.Withdraws(transition)
 }
 
-// HasTransitionForApplicant reports whether the applicant has a move in any state of the case's procedure.
+// HasTransitionForApplicant reports whether any state of the case's procedure has a transition that the applicant may
+// perform.
 func (c *Case) HasTransitionForApplicant() bool {
 	return slices.ContainsFunc(c.Machine.States, func(state *procedure.State) bool {
 		return slices.ContainsFunc(state.Transitions, isByApplicant)
@@ -103,8 +113,9 @@ func isByApplicant(transition *procedure.Transition) bool {
 	return slices.Contains(transition.By, procedure.ByApplicant)
 }
 
-// LastChange returns the last entry that may have changed what the case asks of the applicant, or what they have been
-// shown. The office's notes, assignments and timers that only warn are no such entries. It needs Entries.
+// LastChange returns the latest entry that may have changed what the applicant sees or is asked to do. It is used to
+// detect that an applicant is acting on an outdated page. Internal entries, such as notes, assignments and timer
+// warnings, are skipped. If no later entry qualifies, LastChange returns the opening entry. c.Entries must be loaded.
 func (c *Case) LastChange() *journal.Entry {
 	for i := range slices.Backward(c.Entries) {
 		switch e := &c.Entries[i]; e.Kind {
@@ -116,16 +127,19 @@ func (c *Case) LastChange() *journal.Entry {
 	return &c.Entries[0]
 }
 
-// IsTakenUp reports whether an officer or the office's program has acted on the case, and not taken that back.
+// IsTakenUp reports whether the office has started work on the case, so that the applicant sees it as in progress and
+// not merely filed. This is true once an officer or the office's program has acted on the case, unless the action was
+// undone. It is also true of a case that was transferred from another district.
 func (c *Case) IsTakenUp() bool {
 	return slices.ContainsFunc(journal.WithoutTakenBack(c.Entries), func(e journal.Entry) bool {
 		return e.ByOfficer() || e.Actor == journal.Program || e.OpensSuccessor()
 	})
 }
 
-// StandingReason returns the reason that the applicant was given for the refusal of the case, in the notice with which
-// it ended or, while an office still owes work, for its latest apology. It returns "" if there is none. It needs
-// Private.
+// StandingReason returns the explanation to show the applicant with the current status of the case, or "" if there is
+// none. For a refused case, this is the reason for the refusal. For any other ended case, it is the reason in the
+// closing notice. For a case on which the office still owes work, it is the reason in the latest apology for delay.
+// c.Private must be loaded.
 func (c *Case) StandingReason() string {
 	if refusal := c.refusal(); refusal != nil {
 		return c.reasonForApplicant(refusal)
@@ -145,8 +159,9 @@ func (c *Case) StandingReason() string {
 	return ""
 }
 
-// closingReason returns the reason in the notice with which an ended case ended, such as why it was granted only in
-// part. It returns "" if the ending issued no notice, because its reason is then the office's own.
+// closingReason returns the reason given to the applicant in the notice that ended the case, such as why the
+// application was granted only in part. It returns "" if the ending issued no notice, because the reason is then
+// internal to the office.
 func (c *Case) closingReason() string {
 	for _, e := range slices.Backward(journal.WithoutTakenBack(c.Entries)) {
 		if e.Outcome != "" {
@@ -156,8 +171,8 @@ func (c *Case) closingReason() string {
 	return ""
 }
 
-// OpeningDocuments returns the documents of an application, in the order of its form. One that only a branch of the
-// opening needs is optional. It needs Definition.
+// OpeningDocuments lists the documents that an applicant submits to open a case, in the order of the application form.
+// A document that is required only under some conditions is marked optional. c.Definition must be loaded.
 func (c *Case) OpeningDocuments() []procedure.Need {
 	var documents []procedure.Need
 	for _, need := range c.openingNeeds() {
@@ -172,9 +187,9 @@ func (c *Case) OpeningDocuments() []procedure.Need {
 	return documents
 }
 
-// TimeAllowed says in words how long the procedure lets the office take, or returns "" if it has no deadline. If it has
-// several, each is given with its title. These are the limits that a receipt states: a district's shorter one is only a
-// target for its officers.
+// TimeAllowed describes to an applicant how long the office may take under the procedure, such as "5 working days". If
+// the procedure has several deadlines, each is listed with its title. If it has none, the result is "". A district's
+// own shorter limit is ignored, because that is only an internal target.
 func (c *Case) TimeAllowed() string {
 	deadlines := slices.DeleteFunc(slices.Clone(c.Machine.Timers), func(k *procedure.Timer) bool { return k.IsPeriod })
 	if len(deadlines) == 1 {
@@ -187,16 +202,19 @@ func (c *Case) TimeAllowed() string {
 	return strings.Join(limits, ". ")
 }
 
-// budgetForApplicants gives the ordinary limit, and then the others. It leaves out their conditions, which are
-// written for officers.
+// budgetForApplicants describes a procedure's time limit in words suitable for applicants. A procedure can set
+// different limits for different conditions. The text then gives the default limit followed by the others, as in "5
+// working days; in some cases 2 working days". The conditions are left out, because they are written for officers.
 func budgetForApplicants(budget procedure.Budget) i18n.Text {
 	if len(budget.Limits) == 0 { // the procedure states why there is no limit
 		return budget.Reason
 	}
 
-	// A cut-off takes a clause of its own, so one that a limit shares with the ordinary limit is explained only once.
+	// The last limit, here called ordinary, is the default. A cut-off (the time of day after which a case counts as the
+	// next day's) adds a clause to the text. Leave that clause out of an alternative if the default limit has the same
+	// cut-off.
 	ordinary := budget.Limits[len(budget.Limits)-1]
-	var limits []i18n.Text // the first is the ordinary one, without its cut-off
+	var limits []i18n.Text // limits[0] is the default limit, without its cut-off
 	for _, guarded := range slices.Backward(budget.Limits) {
 		if guarded.Limit.CutOff == ordinary.Limit.CutOff {
 			guarded.Limit.CutOff = 0
@@ -217,9 +235,10 @@ func budgetForApplicants(budget procedure.Budget) i18n.Text {
 	return i18n.T("%s; in some cases %s", guardedLimitForApplicants(ordinary), others)
 }
 
-// guardedLimitForApplicants formats one limit of an allowance, without its condition.
+// guardedLimitForApplicants formats one time limit for applicants, such as "5 working days". It leaves out the
+// condition (guard) under which the limit applies.
 func guardedLimitForApplicants(guarded procedure.GuardedLimit) i18n.Text {
-	if !guarded.UntilTitle.IsZero() { // the limit is no duration, but lasts until the date or time in a field
+	if !guarded.UntilTitle.IsZero() { // the limit is not a duration, but a date or time held in a field
 		return i18n.T("until “%s”", guarded.UntilTitle)
 	}
 	return limitForApplicants(guarded.Limit)

@@ -10,7 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Party describes a party by the names in force at an instant. d must be its district, if it has one.
+// Party describes who is responsible for a period of a case's time, such as an officer, a unit or an outside body. It
+// uses the names and titles that applied at the given time. The names are looked up in d, so for an officer or a unit,
+// call Party on the district to which they belong.
 func (d *District) Party(p attribution.Party, at time.Time) view.Party {
 	doc := view.Party{
 		Kind:     string(p.Kind),
@@ -25,7 +27,7 @@ func (d *District) Party(p attribution.Party, at time.Time) view.Party {
 	case attribution.OfficerParty:
 		doc.Title = d.OfficerAt(p.Officer, at) + " (" + d.UnitTitleAt(p.Unit, at) + ")"
 	case attribution.UnitParty:
-		// Unit is "" for the desk of another district, which is charged with time that it left off the record.
+		// Unit is "" for the front desk of another district, which is charged with time that it did not record.
 		doc.Title = d.tr("The desk that received the case")
 		if p.Unit != "" {
 			doc.Title = d.UnitTitleAt(p.Unit, at)
@@ -44,7 +46,8 @@ func (d *District) Party(p attribution.Party, at time.Time) view.Party {
 
 func seconds(d time.Duration) int64 { return int64(d / time.Second) }
 
-// Breakdown returns the account of the case's time. It needs History.
+// Breakdown returns the case's time breakdown, which shows who had the case when, and who caused any delay. The result
+// is cached. c.History must be loaded.
 func (c *Case) Breakdown() *attribution.Breakdown {
 	if c.breakdown == nil {
 		c.breakdown = attribution.Of(c.History)
@@ -52,7 +55,8 @@ func (c *Case) Breakdown() *attribution.Breakdown {
 	return c.breakdown
 }
 
-// party describes a party of the case or of one of its requests. A party of another district is named with it.
+// party describes who is responsible for a period of time in the case or in a child case, using the names that applied
+// at the given time. For a party in another district, that district's title is added in parentheses.
 func (c *Case) party(p attribution.Party, at time.Time) view.Party {
 	other := c.Others[p.District]
 	if other == nil {
@@ -64,42 +68,49 @@ func (c *Case) party(p attribution.Party, at time.Time) view.Party {
 	return doc
 }
 
-// breakdownWriter describes the account of a case, or that of one of its requests.
+// breakdownWriter converts a time breakdown (who had a case when, and who caused any delay) to its display form. The
+// breakdown in the shown field belongs either to the embedded Case or to one of its requests (child cases sent to other
+// offices).
 type breakdownWriter struct {
 	*Case
 	shown *attribution.Breakdown
-	// request is nil for the case's own account.
+	// request is the request to which shown belongs, or nil if shown is the case's own breakdown.
 	request *attribution.Request
-	// hidesOfficers merges every officer into their unit.
+	// hidesOfficers is true if officers must not be named. Their time is then shown as their unit's.
 	hidesOfficers bool
 }
 
-// ownBreakdown describes the account of the case.
+// ownBreakdown returns the display form of the case's own time breakdown, which shows who had the case when, and who
+// caused any delay.
 func (c *Case) ownBreakdown() *view.TimeBreakdown {
 	doc := breakdownWriter{Case: c, shown: c.Breakdown()}.write()
 	doc.Rulings = mapSlice(c.History.Rulings, func(entry *journal.Entry) int64 { return entry.Seq })
 	return doc
 }
 
-// showsStepsOf reports whether the case may show the account of one of its requests. An office may have adopted a
-// confidential version of the request's procedure, whose steps are not for everybody who sees an ordinary case.
+// showsStepsOf reports whether the case's page may show the time breakdown of a request (a child case sent to another
+// office). It returns false if the request could not be read. It also returns false if the request is confidential and
+// the case is not, because the case's readers may have no right to see the request's steps.
 func (c *Case) showsStepsOf(request *attribution.Request) bool {
 	return request.Breakdown != nil && (c.Machine.Confidential || !request.IsConfidential())
 }
 
-// requestBreakdown describes the account of a request. It returns nil if that cannot be shown.
+// requestBreakdown returns the display form of the time breakdown of a request (a child case sent to another office).
+// It returns nil if the request could not be read. It also returns nil if only the request is confidential, because the
+// readers of c may have no right to see it.
 func (c *Case) requestBreakdown(request *attribution.Request) *view.TimeBreakdown {
 	if !c.showsStepsOf(request) {
 		return nil
 	}
 
-	// The officers of another district answer to that district. A confidential request has readers of its own, who
-	// need not be those of its parent.
+	// Do not name the officers of another district, who are accountable only to that district. Nor name those of a
+	// confidential request, whose readers may differ from its parent's.
 	hidesOfficers := request.InOtherDistrict || request.IsConfidential()
 	return breakdownWriter{Case: c, shown: request.Breakdown, request: request, hidesOfficers: hidesOfficers}.write()
 }
 
-// ChildBreakdown describes the account of a child of the case. It returns nil if that cannot be shown.
+// ChildBreakdown returns the display form of the time breakdown of the child case with the given id. It returns nil if
+// the child does not exist, could not be read, or is confidential while c is not.
 func (c *Case) ChildBreakdown(id string) *view.TimeBreakdown {
 	requests := c.Breakdown().Requests
 	i := slices.IndexFunc(requests, func(r *attribution.Request) bool { return r.ID == id })
@@ -137,7 +148,8 @@ func (w breakdownWriter) span(span *attribution.Span) view.Span {
 	return doc
 }
 
-// row describes the time that a step, a wait or a gap has used, and who is charged with its excess.
+// row converts one row of a time breakdown to its display form. A row gives the time that the case spent in one step or
+// wait, and who is charged for any overrun (time over budget).
 func (w breakdownWriter) row(row *attribution.Row) view.BreakdownRow {
 	doc := view.BreakdownRow{
 		Step:           orNull(row.Step),
@@ -148,7 +160,9 @@ func (w breakdownWriter) row(row *attribution.Row) view.BreakdownRow {
 		Note:           w.rowNote(row),
 		Spans:          mapSlice(row.Spans, w.span),
 	}
-	if row.HasBudget { // a wait for requests, for one, has none, which must not read as zero time allowed
+	// Leave AllowedSeconds nil for a row without a budget, such as a wait for requests. Zero would mean that no time
+	// was allowed.
+	if row.HasBudget {
 		doc.AllowedSeconds = new(seconds(row.Allowed))
 	}
 
@@ -162,7 +176,7 @@ func (w breakdownWriter) row(row *attribution.Row) view.BreakdownRow {
 		doc.Charges = append(doc.Charges, described)
 	}
 
-	// The requests of a request are shown on its own page.
+	// Nest only one level deep. A request's own requests are shown on its own page.
 	if w.request == nil {
 		doc.Requests = mapSlice(row.Requests, func(request *attribution.Request) view.BreakdownRequest {
 			return view.BreakdownRequest{Title: w.requestTitle(request), Breakdown: w.requestBreakdown(request)}
@@ -171,6 +185,8 @@ func (w breakdownWriter) row(row *attribution.Row) view.BreakdownRow {
 	return doc
 }
 
+// shares lists how much of the case's delay each party caused, largest first. If officers must not be named
+// (w.hidesOfficers), each officer's share is added to that of the officer's unit.
 func (w breakdownWriter) shares() []view.Share {
 	shares := []view.Share{}
 	indexOf := map[attribution.Party]int{}
@@ -190,7 +206,8 @@ func (w breakdownWriter) shares() []view.Share {
 	return shares
 }
 
-// charge describes a charge by the names in force at the end of the account, so that a party has one name in all rows.
+// charge converts an amount of delay charged to a party to its display form. It uses the party's name as of the end of
+// the time breakdown, so that a renamed party has the same name in every row.
 func (w breakdownWriter) charge(charge attribution.Charge) view.Charge {
 	end := w.Now
 	if spans := w.shown.Spans; len(spans) > 0 {
@@ -215,7 +232,7 @@ func (w breakdownWriter) needsDistrictName(p attribution.Party) bool {
 	})
 }
 
-// visible returns a party as the reader may see it.
+// visible returns p, with an officer replaced by the officer's unit if officers must not be named.
 func (w breakdownWriter) visible(p attribution.Party) attribution.Party {
 	if w.hidesOfficers {
 		return p.WithoutOfficer()

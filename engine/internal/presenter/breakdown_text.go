@@ -13,25 +13,28 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// This file has the words of an account. They state its figures and the rule that was applied, so that a reader can
-// check the arithmetic, but they work out no charge themselves.
+// This file produces the explanatory texts of a time breakdown. The texts state the figures and the rule that was
+// applied, so that a reader can check the arithmetic. The figures themselves are computed in package attribution.
 
 func (d *District) hours(amount time.Duration) string {
 	return calendar.DurationText(amount).In(d.Lang)
 }
 
-// stepTitle names the step of a span. A span without a visit is a gap, in which the journal showed no holder and which
-// was recorded in hindsight. It is named by its cause.
+// stepTitle returns the title of the step in which a span (an interval of a case's time) was spent. A span can also lie
+// outside any step, as when an application was received but not yet entered into the system. The title then describes
+// that situation.
 func (d *District) stepTitle(span *attribution.Span) string {
 	switch {
 	case span.Visit != nil && span.Visit.State != nil:
 		state := span.Visit.State
-		// After a recall the time is the desk's, whereas the state's title may say that the case waits for the office.
+		// The step belongs to another office (state.At), but was recalled from that office, so the front desk now does
+		// the work. The state's title may say that the case waits for that office, so use the description of the work
+		// (Duty) instead.
 		if isRecalled := state.At != "" && span.Wait == ""; isRecalled {
 			return cmp.Or(state.Duty.In(d.Lang), span.Step())
 		}
 		return cmp.Or(state.Title.In(d.Lang), span.Step())
-	case span.Visit != nil: // a case that was observed without a procedure has only the names of its steps
+	case span.Visit != nil: // a case without a procedure has only the names of its steps
 		return span.Step()
 	case span.Unruled.Reason == attribution.Backlog:
 		return d.tr("On paper, before the procedure was adopted")
@@ -43,7 +46,8 @@ func (d *District) stepTitle(span *attribution.Span) string {
 	return d.tr("Received, but not yet entered") // the application or the requested documents were entered late
 }
 
-// waitTitle says what a case waited for in a span that is nobody's.
+// waitTitle returns the label for a span (an interval of a case's time) in which the case was waiting and nobody was
+// responsible. The label is "Suspended", "Waiting for the applicant" or the title of the step.
 func (d *District) waitTitle(span *attribution.Span) string {
 	switch procedure.WaitsFor(span.Wait) {
 	case journal.WaitSuspended:
@@ -54,7 +58,9 @@ func (d *District) waitTitle(span *attribution.Span) string {
 	return d.stepTitle(span)
 }
 
-// rowTitle names the steps of a row. There are several if they share the rest of the total.
+// rowTitle returns the heading of a row in the table that shows where a case's time went. A row for one step gets that
+// step's title. Steps without a time limit of their own can share one row, because they share what remains of the
+// case's total time. Their titles are then joined with semicolons.
 func (w breakdownWriter) rowTitle(row *attribution.Row) string {
 	var titles []string
 	seen := map[string]bool{}
@@ -67,7 +73,8 @@ func (w breakdownWriter) rowTitle(row *attribution.Row) string {
 	return strings.Join(titles, "; ")
 }
 
-// requestTitle returns the number of a request, with the office that was asked.
+// requestTitle returns a heading for a request (a child case sent to another office), in the form "Request NUMBER:
+// OFFICE". If the number is unknown, it returns only the office.
 func (c *Case) requestTitle(request *attribution.Request) string {
 	if request.Number == "" {
 		return c.askedOffice(request)
@@ -75,7 +82,8 @@ func (c *Case) requestTitle(request *attribution.Request) string {
 	return c.tr("Request %s: %s", request.Number, c.askedOffice(request))
 }
 
-// askedOffice returns the title of the unit that a request went to or, if that is not known, of the request.
+// askedOffice returns the title of the unit that received a request (a child case sent to another office). If the child
+// case could not be read, it returns the title of the request instead.
 func (c *Case) askedOffice(request *attribution.Request) string {
 	if request.Breakdown == nil {
 		return cmp.Or(c.childTitle(request.Name, request.Procedure), request.Name)
@@ -83,7 +91,8 @@ func (c *Case) askedOffice(request *attribution.Request) string {
 	return c.party(request.AskedUnit(), request.From).Title
 }
 
-// spanText says whose time a span is, and why. party is the title of its party.
+// spanText returns the label for a span (an interval of a case's time), which says who had the case or what it was
+// waiting for. The party parameter is the display name of whoever is responsible for the span.
 func (w breakdownWriter) spanText(span *attribution.Span, party string) string {
 	switch span.Reason {
 	case attribution.Waiting:
@@ -99,7 +108,8 @@ func (w breakdownWriter) spanText(span *attribution.Span, party string) string {
 	return party + ": " + w.reasonText(span)
 }
 
-// reasonText says why a span belongs to a unit or is excused, although no officer answers for it.
+// reasonText returns a phrase, such as "its officer was on leave", that explains why a span of a case's time is
+// attributed to a unit or excused, instead of being attributed to an officer.
 func (d *District) reasonText(span *attribution.Span) string {
 	switch span.Reason {
 	case attribution.Ruled:
@@ -117,7 +127,8 @@ func (d *District) reasonText(span *attribution.Span) string {
 	return d.tr("no officer held the case")
 }
 
-// rowNote says what a reader needs to check a row, besides its figures.
+// rowNote explains the rules by which the overrun (time over budget) in one row of a time breakdown was calculated and
+// divided, so that a reader can check the figures. It returns "" if the row has no overrun or needs no explanation.
 func (w breakdownWriter) rowNote(row *attribution.Row) string {
 	if row.Overrun == 0 {
 		return ""
@@ -130,7 +141,9 @@ func (w breakdownWriter) rowNote(row *attribution.Row) string {
 		sentences = w.howPartiesDivide(row)
 	}
 
-	// A request passes all its excess on to the wait for it, whichever of its own limits it has missed.
+	// The case is late, but this row's overrun may have happened while the missed time limit was not running. Omit this
+	// note for a request (a child case sent to another office), because all of a request's overrun counts in its
+	// parent.
 	if w.request == nil && w.shown.IsLate() && !w.shown.CountsTowardsLateness(row) {
 		sentences = append(sentences,
 			w.tr("This overrun does not count towards anyone's share of the delay, because the time limit that the case missed was not running during this step."))
@@ -138,7 +151,9 @@ func (w breakdownWriter) rowNote(row *attribution.Row) string {
 	return strings.Join(sentences, " ")
 }
 
-// howRequestsDivide names the rules that made the excess of a wait differ from that of a single request.
+// howRequestsDivide explains the overrun (time over budget) of a period in which the case waited for other offices to
+// answer its requests. It returns one sentence for each rule that a reader needs in order to check the figure. No
+// explanation is needed, and the result is nil, if there was one request and the overrun is shorter than the wait.
 func (w breakdownWriter) howRequestsDivide(wait *attribution.Row) (sentences []string) {
 	if len(wait.Requests) > 1 {
 		sentences = append(sentences,
@@ -153,7 +168,14 @@ func (w breakdownWriter) howRequestsDivide(wait *attribution.Row) (sentences []s
 	return sentences
 }
 
-// howPartiesDivide names the rules by which the excess of a step was divided, if it had several parties.
+// howPartiesDivide returns sentences that explain how the overrun (time over budget) of a step was divided among the
+// parties that had the case. There is one sentence for each rule that affected the division.
+//
+// The overrun is charged to three kinds of time, in this order:
+//
+//   - unusable: nobody was available to do the work, or a unit head has ruled on the time;
+//   - passed: other time before the case was last passed on within the step;
+//   - kept: the rest.
 func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []string) {
 	unusable, passed, kept := row.Weights()
 	if len(unusable) > 0 && len(passed)+len(kept) > 0 {
@@ -173,7 +195,11 @@ func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []str
 	return sentences
 }
 
-// why explains why a party is charged in a row.
+// why returns a phrase, such as "answered later than allowed", that explains why a party is charged with part of an
+// overrun (time over budget).
+//
+// The row is the line of the time breakdown that has the overrun. Its Step is "" for time outside any step, as before
+// an application was entered.
 func (w breakdownWriter) why(row *attribution.Row, charge attribution.Charge) string {
 	party := charge.Party
 	switch {
@@ -194,8 +220,11 @@ func (w breakdownWriter) why(row *attribution.Row, charge attribution.Charge) st
 	return w.whyUnit(row, party)
 }
 
-// whyRequest names the request through which a wait charges a party. If the request's own account has more, it gives
-// both figures, because the reports add up that one.
+// whyRequest explains a charge for a delay that arose in a request (a child case sent to another office). The text
+// names the request. The wait parameter is the row of the parent's time breakdown that covers its wait for requests.
+//
+// A request can continue after the parent has stopped waiting. The same party can then be charged more in the request's
+// own time breakdown than in the parent's. The text then gives both figures, because reports use the request's figure.
 func (w breakdownWriter) whyRequest(wait *attribution.Row, charge attribution.Charge) string {
 	number := charge.Party.Request
 	for _, request := range wait.Requests {
@@ -209,7 +238,10 @@ func (w breakdownWriter) whyRequest(wait *attribution.Row, charge attribution.Ch
 	return w.tr("through request %s", number)
 }
 
-// whyOfficer says for which of their time an officer is charged.
+// whyOfficer explains why an officer is charged for a step's overrun (time over budget).
+//
+// A case can be passed from one holder to another within a step. The text gives the officer's time before the last such
+// handover (passed). It also gives the rest of the officer's time (kept), if that alone exceeded the step's budget.
 func (w breakdownWriter) whyOfficer(row *attribution.Row, officer attribution.Party) string {
 	var held []string
 	passed, kept := row.TimeOf(officer)
@@ -222,7 +254,11 @@ func (w breakdownWriter) whyOfficer(row *attribution.Row, officer attribution.Pa
 	return strings.Join(held, "; ")
 }
 
-// whyUnit says what the time of a unit, or the excused time, consists of in a row.
+// whyUnit explains why part of a step's overrun (time over budget) is charged to a unit. It lists the causes, such as
+// the time during which no officer held the case.
+//
+// The party is either that unit, or the special party that stands for excused time. For the latter, the text explains
+// why the time was excused.
 func (w breakdownWriter) whyUnit(row *attribution.Row, party attribution.Party) string {
 	var held []*attribution.Span
 	var reasons []string
@@ -230,10 +266,10 @@ func (w breakdownWriter) whyUnit(row *attribution.Row, party attribution.Party) 
 	for _, span := range row.Spans {
 		switch {
 		case span.Party.WithoutOfficer() != party || span.Time == 0:
-			// The span is another party's, or has no working time and so explains no excess.
+			// Skip a span that is another party's, or has no working time and so explains no overrun.
 		case span.Reason == attribution.Held:
-			// An officer's time has no reason to give. What can explain the unit's part is that several visits or
-			// officers added up, which is checked below.
+			// Time that an officer held the case has no reason text. The unit may still be charged because several
+			// visits or officers added up, which is checked below.
 			held = append(held, span)
 		default:
 			reason := w.reasonText(span)
@@ -259,15 +295,18 @@ func (w breakdownWriter) whyUnit(row *attribution.Row, party attribution.Party) 
 	return strings.Join(parts, "; ")
 }
 
-// visitsOf returns the distinct visits of some spans.
+// visitsOf returns the state visits (stays in one state) to which the spans belong, without repeats. The spans must be
+// in time order.
 func visitsOf(spans []*attribution.Span) []*attribution.StateVisit {
 	return slices.Compact(mapSlice(spans, func(span *attribution.Span) *attribution.StateVisit { return span.Visit }))
 }
 
-// notes returns the sentences that follow the rows.
+// notes returns the sentences shown below the table of a time breakdown. They say, for example, which time limits were
+// missed, and why the parties' shares do not add up to the delay.
 func (w breakdownWriter) notes() (notes []string) {
-	// A case that replaces a voided one may rest on rulings that its own journal does not show. For a request, they are
-	// left to its own page.
+	// A unit head can rule that a delay is excused, or charge it to a unit. If this case replaces a voided case, such
+	// rulings may be in the voided case's journal, so mention them here. A child case shows them on its own page
+	// instead.
 	if w.request == nil {
 		notes = w.rulingsOfVoidedCase()
 	}
@@ -287,8 +326,8 @@ func (w breakdownWriter) notes() (notes []string) {
 	var shared time.Duration
 	for _, share := range w.shown.Shares {
 		shared += share.Time
-		// A case that is late by no working time, as on the evening of its due date, may give the procedure a share of
-		// zero. There is then no unexplained time to report.
+		// Skip a share of zero, which leaves no time to explain. The procedure can get such a share if the case is late
+		// by no working time, as on the evening of its due date.
 		if share.Party.Kind == attribution.ProcedureParty && share.Time > 0 {
 			notes = append(notes,
 				w.tr("%s of the delay is not due to any overrun: the steps' time limits, with any extensions, do not fit within the case's time limit.", w.hours(share.Time)))

@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Child describes the i-th child case as its parent knows it.
+// Child describes the child case c.File.Children[i], using what the parent has recorded about it. The caller adds
+// anything that requires loading the child itself, such as the current state of an open child.
 func (c *Case) Child(i int) view.Child {
 	child := &c.File.Children[i]
 	doc := view.Child{
@@ -32,13 +33,14 @@ func (c *Case) Child(i int) view.Child {
 		Silent:          child.IsSilent,
 		ObjectionStands: c.File.Objects(child),
 	}
-	if child.IsAdvisory() { // the advisory opinions of a case share one title, so the unit tells them apart
+	if child.IsAdvisory() { // additional opinions that officers ask for all have the same title, so add the unit
 		doc.Title += " (" + c.adviserTitle(child) + ")"
 	}
-	if child.IsDeclined { // it was never in any state
+	if child.IsDeclined { // a declined child was never opened, so it has no state
 		doc.StateTitle = c.tr("timeline::Not accepted")
 	}
-	// A suspension pauses the requests that the case awaits, and their new dates are not known until it resumes.
+	// Hide the due date, because a suspension pauses the open requests and their new dates are unknown until the case
+	// resumes.
 	if child.Open() && c.File.Suspended() {
 		doc.Due = nil
 	}
@@ -48,8 +50,8 @@ func (c *Case) Child(i int) view.Child {
 
 	day := c.dayOf(child.EndedAt)
 	doc.Objection = c.tr("objected on %s, and the objection stands", day)
-	// The objector is named if possible. Unit is "" if the request did not name the unit to ask, and the titles of
-	// another district's units are not in this district's register.
+	// Name the objecting unit if possible. Unit is "" if the request did not specify a unit, and this district's
+	// configuration lacks the titles of other districts' units.
 	if child.Unit != "" && child.District == c.File.District {
 		unit := c.UnitTitleAt(child.Unit, child.EndedAt)
 		doc.Objection = c.tr("%s objected on %s, and the objection stands", unit, day)
@@ -57,8 +59,12 @@ func (c *Case) Child(i int) view.Child {
 	return doc
 }
 
-// adviserTitle names the unit of an advisory request. A unit of another district is named with that district, as in
-// "Fire police, Department". Those titles come from the request's history; without it, the result is "district:unit".
+// adviserTitle returns the title of the unit that is asked for its opinion in a child case. For a unit in another
+// district, it adds the district's title, as in "Fire police, Department of Public Security".
+//
+// It falls back to child.Name, which has the form "district:unit", if the other district's titles are not loaded. It
+// also does so if the asking unit records the answer on the adviser's behalf, because child.Unit is then the asking
+// unit.
 func (c *Case) adviserTitle(child *casefile.Child) string {
 	if child.AtDesk != "" {
 		return child.Name
@@ -74,8 +80,11 @@ func (c *Case) adviserTitle(child *casefile.Child) string {
 	return request.UnitTitle(child.Unit).In(c.Lang) + ", " + request.DistrictTitle().In(c.Lang)
 }
 
-// childNumber returns the number of a child. It has a mark if work may have been lost, as in a restore, between the
-// opening of the case and the request for the child.
+// childNumber returns the public number of the child case at index i. That is the parent's number, a dot, and the
+// child's position counting from 1. For example, the second child of case "A-0001" is "A-0001.2".
+//
+// A database restore can lose children, and a later child would then repeat a lost child's number. So if the parent
+// predates a restore, children that are requested after the restore get an extra tag, as in "A-0001.R482913.2".
 func (c *Case) childNumber(i int) string {
 	mark := ""
 	for _, epoch := range c.ConfigLog.Epochs() {
@@ -86,7 +95,9 @@ func (c *Case) childNumber(i int) string {
 	return c.Number + "." + mark + strconv.Itoa(i+1)
 }
 
-// EarlierObjection returns the request in which the office of this one made a standing objection, or nil.
+// EarlierObjection finds an earlier objection by the office that is now being asked for its opinion. The receiver c is
+// the child case that asks for the opinion. If the parent asked the same office before and got an objection that is
+// still in force, EarlierObjection returns that earlier request. Otherwise it returns nil.
 func (c *Case) EarlierObjection(parent *casefile.Case) *casefile.Child {
 	at := slices.IndexFunc(parent.Children, func(ch casefile.Child) bool { return ch.ID == c.File.ID })
 	if at < 0 || parent.Children[at].IsDropped {
@@ -103,7 +114,9 @@ func (c *Case) EarlierObjection(parent *casefile.Case) *casefile.Child {
 	return nil
 }
 
-// OwnObjection tells the office that has this request of its standing objection in the request with a number.
+// OwnObjection returns a reminder for an office that is asked for its opinion again after objecting. The reminder says
+// that the objection is still in force, and that agreeing now lifts it. The arguments are the child case in which the
+// office objected, and that case's public number.
 func (c *Case) OwnObjection(earlier *casefile.Child, number string) view.Child {
 	day := c.dayOf(earlier.EndedAt)
 	return view.Child{
@@ -116,8 +129,9 @@ func (c *Case) OwnObjection(earlier *casefile.Child, number string) view.Child {
 	}
 }
 
-// objectionsToPredecessor describes the objections that stood in the case that this one follows. It returns none once
-// this case is decided or has ended.
+// objectionsToPredecessor lists the objections that other offices made to an earlier case and never withdrew. The
+// earlier case is the one that c continues, as when an applicant applies again. The result is nil once c is decided or
+// has ended.
 func (c *Case) objectionsToPredecessor() []view.Child {
 	if c.File.Ended() || !c.History.Decided().IsZero() {
 		return nil
@@ -137,13 +151,17 @@ func (c *Case) objectionsToPredecessor() []view.Child {
 	})
 }
 
-// dayOf formats the local date of an instant.
+// dayOf formats the date of the given time in the district's time zone.
 func (c *Case) dayOf(at time.Time) string {
 	return c.Calendar().Zone().FormatDate(c.Calendar().DateOf(at))
 }
 
-// childTitle says what a child is for. That is the title of its procedure or, if one procedure serves for several
-// parts, of the field that the parent sets to choose the part. It is "" if that procedure is not published.
+// childTitle returns the display title of a child case, or "" if the child's procedure is not published. The name
+// parameter is the parent's name for the child.
+//
+// The title is that of the child's procedure, unless the procedure serves several purposes, each with a boolean field.
+// The parent then selects a purpose by setting its field to true (PassesTrue) when it opens the child. The title of
+// that field is more specific, and is used instead. The built-in field IsPart names no purpose, and is ignored.
 func (c *Case) childTitle(name, procedureName string) string {
 	labels := c.childLabels(procedureName)
 	choosesPart := func(p procedure.Pair) bool { return p.From == procedure.PassesTrue && p.To != procedure.IsPart }
@@ -161,13 +179,15 @@ func (c *Case) childTitle(name, procedureName string) string {
 	return labels.Title.In(c.Lang)
 }
 
-// childLabels returns the labels of a child's procedure. They are empty if it is not published.
+// childLabels returns the display titles for a child case's procedure. If the procedure is not published, it returns
+// empty Labels, never nil.
 func (c *Case) childLabels(procedure string) *Labels {
 	return cmp.Or(c.ChildLabels[procedure], &Labels{})
 }
 
-// changedRequest completes the title of an entry that asks for, extends or recalls a request. It names the request,
-// unless the entry opens it, which a later clause says. It adds the date that the office was given.
+// changedRequest describes an entry that makes, extends or recalls a request to another office. It returns text to
+// append to the entry's title, such as " → NUMBER, to be answered by DATE". NUMBER is the request's case number. It is
+// left out for a new request, which another part of the entry's description names by its title.
 func (c *Case) changedRequest(entry *journal.Entry) string {
 	var text string
 	if entry.Child.ID != "" {
@@ -176,7 +196,9 @@ func (c *Case) changedRequest(entry *journal.Entry) string {
 	}
 
 	due := entry.Request.Due
-	if made := entry.ChildRequests; len(made) > 0 && made[0].IsBinding { // the officer's date may have been raised
+	// If the entry made a request whose answer the case must heed (IsBinding), use that request's actual due date. It
+	// may be later than the date that the officer asked for.
+	if made := entry.ChildRequests; len(made) > 0 && made[0].IsBinding {
 		due = c.Calendar().DueDate(made[0].Due)
 	}
 	if due != 0 {
@@ -185,7 +207,8 @@ func (c *Case) changedRequest(entry *journal.Entry) string {
 	return text
 }
 
-// questionHelp tells an officer that other offices will read the reason, if an option can ask for an opinion.
+// questionHelp returns help text for the reason field of an action's form. If the action can ask other offices for an
+// opinion, the text warns the officer that those offices will read the reason. Otherwise the result is "".
 func (c *Case) questionHelp(option *decider.Option) string {
 	asks := option.Event == journal.EventRequestAsk
 	if transition := option.Transition; transition != nil && !slices.Equal(option.By, []string{procedure.ByApplicant}) {
@@ -194,13 +217,14 @@ func (c *Case) questionHelp(option *decider.Option) string {
 	return textIf(asks, c.tr("Each office that is asked for its opinion will read this as your question."))
 }
 
-// opensOpinion reports whether a branch leads to a state that can ask for an opinion.
+// opensOpinion reports whether a branch of a transition leads to a state that can ask another office for its opinion.
 func (c *Case) opensOpinion(branch procedure.Branch) bool {
 	to := c.Machine.State(branch.To)
 	return to != nil && slices.ContainsFunc(to.Opens, func(child procedure.Child) bool { return child.IsOpinion() })
 }
 
-// followingAction says how the parent has changed the time of this request.
+// followingAction describes an entry in a child case that records a change made by its parent. The parent was
+// suspended, has resumed, or has extended the child's time to answer.
 func (c *Case) followingAction(entry *journal.Entry) string {
 	switch entry.Change() {
 	case journal.NoticeSuspends:

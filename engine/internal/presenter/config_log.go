@@ -21,9 +21,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ConfigLogHistory describes the changes of the district's register. runs supply the titles of roles and procedures, and
-// published has those of any other procedure. elsewhere has the titles of the other districts and their units that the
-// changes name; see [Elsewhere].
+// ConfigLogHistory describes the changes to a district's configuration for administrators, with titles in place of ids.
+// The changes must be in log order. The other parameters supply the titles:
+//
+//   - runs: the procedures that the district runs;
+//   - published: the titles of other procedures, by name;
+//   - elsewhere: the titles of other districts and their units, by id; see [Elsewhere].
+//
+// Both maps must be non-nil, and are modified.
 func (d *District) ConfigLogHistory(
 	changes []configlog.Change, runs []*source.Summary, published, elsewhere map[string]string,
 ) (adminview.ConfigLogHistory, error) {
@@ -39,7 +44,7 @@ func (d *District) ConfigLogHistory(
 		return adminview.ConfigLogHistory{}, err
 	}
 
-	versions := map[string]string{} // the calendar and the framework in force, by kind
+	versions := map[string]string{} // the latest version of the calendar and of the indicator set, by record kind
 	for i := range changes {
 		change := &changes[i]
 		row := adminview.ConfigLogChange{
@@ -53,7 +58,7 @@ func (d *District) ConfigLogHistory(
 			After:    rawJSON(change.Body),
 		}
 
-		// The body of a calendar or a framework is a large document, so the row shows its version in place of it.
+		// A calendar or an indicator set is a large document, so show only its version.
 		if change.Kind == configlog.CalendarKind || change.Kind == configlog.IndicatorSetKind {
 			version, _ := json.Marshal(change.Key) // cannot fail for a string
 			row.Before = rawJSON(versions[change.Kind])
@@ -71,7 +76,9 @@ func (d *District) ConfigLogHistory(
 	return doc, nil
 }
 
-// Elsewhere returns the other districts that changes name, and all units that they bind.
+// Elsewhere returns the ids of the districts and units that the given configuration changes refer to. These may lie
+// outside the district, so the caller must look up their titles before calling [District.ConfigLogHistory]. The units
+// are all those that a change assigns to a role, including the district's own. The results may contain duplicates.
 func Elsewhere(changes []configlog.Change) (districts, units []string, err error) {
 	for _, ch := range changes {
 		switch organisation.Kind(ch.Kind) {
@@ -96,7 +103,7 @@ func Elsewhere(changes []configlog.Change) (districts, units []string, err error
 	return districts, units, nil
 }
 
-// rawJSON returns body as JSON, or null if it is empty.
+// rawJSON converts JSON text to a RawMessage. For "" it returns nil, which is encoded as null.
 func rawJSON(body string) json.RawMessage {
 	if body == "" {
 		return nil
@@ -104,32 +111,40 @@ func rawJSON(body string) json.RawMessage {
 	return json.RawMessage(body)
 }
 
-// changeDescriber describes register changes as "subject: new value; before: old value". It
-// must be given the changes in order.
+// changeDescriber turns the records of a district's configuration log into messages, typically of the form "subject:
+// new value; before: old value". It tracks the titles of units as it goes, so it must be given the changes in log
+// order.
 type changeDescriber struct {
 	i18n.Printer
 	district *District
 	zone     calendar.Zone
 
-	units             map[string]string              // each unit's first title, updated as changes are described
-	roles, procedures map[string]string              // current titles
-	names             map[int64]configlog.NameChange // by position
+	// units holds the titles of units and other districts, by id. It is updated as changes are described.
+	units             map[string]string
+	roles, procedures map[string]string              // current titles, by name
+	names             map[int64]configlog.NameChange // changes to officers' names, by position in the log
 
-	// at is the time of the change that is being described.
+	// at is the time of the change being described.
 	at time.Time
-	// calendarParts are the parts of the message of the last change of the calendar.
+	// calendarParts holds the parts of the message for the latest calendar change.
 	calendarParts []string
-	// addition is the last message without its closing "before: none", or "" if it ends otherwise.
+	// addition is the latest message without its suffix "; before: none", or "" if it has no such suffix.
 	addition string
 }
 
-// officer returns the name that an officer had once the current change was in force.
+// officer returns an officer's name as of just after the change being described.
 func (r *changeDescriber) officer(id string) string {
 	return r.district.OfficerAt(id, r.at.Add(calendar.Tick))
 }
 
-// newChangeDescriber collects the titles and names that the changes refer to. Its arguments are those of
-// [District.ConfigLogHistory]. It adds the district's own units to elsewhere, and runs to published.
+// newChangeDescriber returns a describer for the given configuration changes. The describer needs titles to show in
+// place of ids, and the other parameters supply them:
+//
+//   - runs: the procedures that the district runs;
+//   - published: the titles of other procedures, by name;
+//   - elsewhere: the titles of other districts and their units, by id.
+//
+// The describer keeps both maps, and adds the district's own procedures and units to them.
 func (d *District) newChangeDescriber(
 	changes []configlog.Change, runs []*source.Summary, published, elsewhere map[string]string,
 ) (*changeDescriber, error) {
@@ -148,8 +163,8 @@ func (d *District) newChangeDescriber(
 		describer.procedures[m.Name] = m.Title.In(d.Lang)
 	}
 
-	// A change may name a unit before the record that defines it, so each unit starts out with its first title.
-	// changeDescriber.unit replaces that title when it reaches a later one. An empty body dissolves a unit.
+	// A change may mention a unit before the record that defines it, so start each unit with its first title. The unit
+	// method updates the title as it reaches later records. An empty body means that the unit was dissolved.
 	for _, change := range changes {
 		definesUnit := change.Kind == string(organisation.UnitFact) && change.Body != ""
 		if !definesUnit || describer.units[change.Key] != "" {
@@ -164,11 +179,11 @@ func (d *District) newChangeDescriber(
 	return describer, nil
 }
 
-// describe returns the message of a change. It fails if the record is of an unknown kind, or if describeAs cannot
-// decode a body.
+// describe returns a message for administrators that says what one configuration change did. It returns an error if the
+// record has an unknown kind or cannot be decoded.
 func (r *changeDescriber) describe(change *configlog.Change) (string, error) {
 	r.at = change.At
-	r.addition = "" // the method lines would otherwise show the previous change's addition in place of this message
+	r.addition = "" // otherwise the lines method would show the previous change's text
 
 	switch change.Kind {
 	case configlog.NamesKind:
@@ -226,7 +241,8 @@ func (r *changeDescriber) describe(change *configlog.Change) (string, error) {
 	return r.describeFact(change)
 }
 
-// describeFact is describe for a fact of the organisation. An empty body means that the fact was removed.
+// describeFact returns the message for a change to one setting (fact) of the district's organisation, such as a unit or
+// an officer's leave. An empty change.Body means that the setting was removed. An unknown kind of record is an error.
 func (r *changeDescriber) describeFact(change *configlog.Change) (string, error) {
 	isRemoved := change.Body == ""
 	switch organisation.Kind(change.Kind) {
@@ -279,20 +295,25 @@ func (r *changeDescriber) describeFact(change *configlog.Change) (string, error)
 	case organisation.TighteningFact:
 		return describeAs(change, r.tightening)
 	case organisation.ContinuesFact:
-		// A removal needs no wording, because loading a file keeps the districts that are continued already.
+		// This fact is never removed by loading a district file, which keeps existing mergers, so removal needs no
+		// message.
 		return r.Tr("successor of ") + titleOf(r.units, change.Key), nil
 	case organisation.ContinuedByFact:
-		// This fact is removed when the successor is merged in turn: the district then becomes part of the newest one.
+		// This fact is removed if the successor district merges in turn. The district then becomes part of the newest
+		// one.
 		return r.Tr("now part of ") + titleOf(r.units, change.Key) + textIf(isRemoved, r.Tr(": removed")), nil
 	}
 	return "", fmt.Errorf("record %d is of an unknown kind %q", change.Position, change.Kind)
 }
 
+// epoch describes a record of a break in the district's history, such as a database restore.
 func (r *changeDescriber) epoch(_ string, _, epoch *configlog.Epoch) string {
 	doc := view.Epoch{Cause: string(epoch.Cause), Since: epoch.Since, At: r.at, LastNumber: epoch.LastNumber, Zone: r.zone}
 	return doc.Message().In(r.Lang)
 }
 
+// list describes the import of a list of cases from another government system. Release 0.5.0 removed such imports, but
+// older logs still record them.
 func (r *changeDescriber) list(_ string, old, now *configlog.List) string {
 	text := r.Tr("list of cases from %s, dated %s, file %q, cases: %d; digest %.12s",
 		now.System, r.zone.FormatDate(now.Day), now.File, now.Cases, now.Digest)
@@ -302,7 +323,9 @@ func (r *changeDescriber) list(_ string, old, now *configlog.List) string {
 	return text
 }
 
-// credential says for whom a token or an invitation was issued: a service if the record has one, or else an officer.
+// credential describes the issue of an API token or a password link, saying who got it and when it expires. The
+// recipient is a service if the record names one, and otherwise an officer. The what parameter is the display name of
+// the token or link.
 func (r *changeDescriber) credential(what string, credential *configlog.Credential) string {
 	whom := r.officer(credential.Officer)
 	var service view.Service
@@ -330,6 +353,9 @@ func (r *changeDescriber) withdrawal(_ string, _, withdrawal *configlog.Withdraw
 	return r.Tr("version %d of «%s» is withdrawn", withdrawal.Version, title)
 }
 
+// omission describes a scheduled change of configuration that was not fully carried out. The change was a configuration
+// file that was to take effect on a given date. Either the whole file was discarded, or some parts were skipped because
+// they conflicted with other changes.
 func (r *changeDescriber) omission(_ string, _, omission *configlog.Omission) string {
 	file := r.Tr("their file scheduled for ") + r.zone.FormatDate(omission.On)
 	if len(omission.Conflicts) == 0 {
@@ -338,15 +364,19 @@ func (r *changeDescriber) omission(_ string, _, omission *configlog.Omission) st
 	return file + r.Tr(" did not overwrite other changes to ") + i18n.Join(omission.Conflicts, ", ").In(r.Lang)
 }
 
-// lines returns the [adminview.ConfigLogChange.Lines] of the change that was described last.
+// lines returns a change's message in the short form that the history page shows; see
+// [adminview.ConfigLogChange.Lines]. It returns nil if the change is not worth showing.
+//
+// The message must come from the latest call to [changeDescriber.describe], because lines also uses state that this
+// call leaves in r.
 func (r *changeDescriber) lines(ch *configlog.Change, message string) (lines []string) {
 	switch {
 	case ch.Kind == configlog.CalendarKind && ch.Before != "":
 		return r.calendarParts
-	case ch.Kind == configlog.CopyKind: // the records before it say what has changed
+	case ch.Kind == configlog.CopyKind: // this only marks a synchronisation, and the preceding records say what changed
 		return nil
 	case ch.Kind == configlog.NamesKind:
-		named := func(ids []string) []string { // with the id, since the name is in question
+		named := func(ids []string) []string { // add the id, because the name itself is what changed
 			return mapSlice(ids, func(id string) string { return r.officer(id) + textIf(r.officer(id) != id, " ("+id+")") })
 		}
 		names := r.names[ch.Position]
@@ -359,8 +389,8 @@ func (r *changeDescriber) lines(ch *configlog.Change, message string) (lines []s
 	return lines
 }
 
-// describeAs decodes the old and new values of a record as T, nil where absent, and describes
-// them.
+// describeAs decodes the old and new JSON values of a configuration change as type T, and returns the result of calling
+// describe with them. A value that is absent is passed as nil.
 func describeAs[T any](ch *configlog.Change, describe func(key string, old, now *T) string) (string, error) {
 	var both [2]*T
 	for i, body := range [...]string{ch.Before, ch.Body} {
@@ -377,7 +407,12 @@ func describeAs[T any](ch *configlog.Change, describe func(key string, old, now 
 	return describe(ch.Key, both[0], both[1]), nil
 }
 
-// nowAndBefore describes a change of value. An empty string means no value.
+// nowAndBefore formats a change to a setting, given the setting's display name and its old and new values. An example
+// is "telephone: 222; before: 111". An empty old value gives "telephone: 222; before: none", and an empty new value
+// gives "telephone: removed; before: 111".
+//
+// If the old value is empty, it also saves the short form "telephone: 222" in r.addition. Otherwise it clears
+// r.addition.
 func (r *changeDescriber) nowAndBefore(what, old, now string) string {
 	if old == "" {
 		return r.added(what + ": " + now)
@@ -391,13 +426,15 @@ func (r *changeDescriber) nowAndBefore(what, old, now string) string {
 	return what + ": " + now + was
 }
 
-// added completes the description of something that had no value before.
+// added returns the message for a setting that had no value before, by appending "; before: none" to the given text.
+// The history page shows a shorter message without that suffix, so the original text is saved in r.addition.
 func (r *changeDescriber) added(text string) string {
 	r.addition = text
 	return text + r.Tr("; before: none")
 }
 
-// titleList lists the titles of names, or returns "" for nil.
+// titleList joins the titles of the given names with commas, using the name itself where it has no title. It returns ""
+// if names is nil, and "none" if the list is empty.
 func (r *changeDescriber) titleList(names *[]string, titles map[string]string) string {
 	if names == nil {
 		return ""
@@ -406,7 +443,8 @@ func (r *changeDescriber) titleList(names *[]string, titles map[string]string) s
 	return cmp.Or(list, r.Tr("value::none"))
 }
 
-// role describes the key of a binding: "role" or "procedure/role".
+// role returns the display name of a role, for a message about which of the district's units perform that role. The key
+// is the role's name, or "procedure/role" if the units perform the role in one procedure only.
 func (r *changeDescriber) role(key string) string {
 	name, role, ok := strings.Cut(key, "/")
 	if !ok {
@@ -422,6 +460,9 @@ func (r *changeDescriber) version(n *int) string {
 	return r.Tr("version ") + fmt.Sprint(*n)
 }
 
+// adoption describes a kind of record that only old configuration logs contain. The record says that the district now
+// takes a procedure version or a calendar from the shared catalogue, instead of from its own configuration file. The
+// key is the name of the procedure.
 func (r *changeDescriber) adoption(key string, _, a *configlog.Adoption) string {
 	what := r.Tr("procedure ") + titleOf(r.procedures, key)
 	if a.Calendar != nil {
@@ -430,7 +471,9 @@ func (r *changeDescriber) adoption(key string, _, a *configlog.Adoption) string 
 	return what + r.Tr(": follows the catalogue, and no longer the district's file")
 }
 
-// tightening describes a change of a district's own limits. Its key is "procedure/limit".
+// tightening describes a change to a time limit that a district has shortened as its own target. The key consists of
+// the procedure's name, a slash, and the name of the timer or state. The old or the new value is nil if the district
+// has no shorter limit, so that the procedure's limit applies.
 func (r *changeDescriber) tightening(key string, old, now *[]organisation.TightenedLimit) string {
 	limits := func(items *[]organisation.TightenedLimit) string {
 		if items == nil {
@@ -463,12 +506,13 @@ func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 	return r.nowAndBefore(what, when(old)+substitute(old), when(now)+substitute(now))
 }
 
-// dateRange formats an inclusive range of dates.
+// dateRange formats an inclusive range of dates without repeating a shared month or year, as in "from 2 to 5 March
+// 2026". A single day is formatted as "on 2 March 2026".
 func (r *changeDescriber) dateRange(from, to calendar.Date) string {
 	first, last := startInUTC(from), startInUTC(to)
 	full := r.Tr("date_layout::2 January 2006")
 
-	layout := "2" // of the first date, without what it shares with the last
+	layout := "2" // layout of the first date, omitting what it shares with the last
 	switch {
 	case from == to:
 		return r.Tr("dates::on %s", last.Format(full))
@@ -480,12 +524,13 @@ func (r *changeDescriber) dateRange(from, to calendar.Date) string {
 	return r.Tr("dates::from %s to %s", first.Format(layout), last.Format(full))
 }
 
-// startInUTC returns a date as a time, so that a layout can format it.
+// startInUTC returns midnight UTC at the start of a date, so that the date can be formatted with [time.Time.Format].
 func startInUTC(d calendar.Date) time.Time {
 	year, month, day := d.Civil()
 	return time.Date(year, month, day, 0, 0, 0, 0, time.UTC)
 }
 
+// indicators describes a change to the district's indicator set (the rules that detect delays and buck-passing).
 func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string {
 	edition := func(d *indicator.Data) string {
 		if d == nil {
@@ -493,15 +538,17 @@ func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string 
 		}
 		return d.Title.In(r.Lang) + r.Tr(", edition ") + d.Edition
 	}
-	if edition(old) == edition(now) { // a release may reword an edition
+	if edition(old) == edition(now) { // a software release can reword the indicators without changing the edition
 		return r.Tr("indicators revised: %s", edition(now))
 	}
 	return r.nowAndBefore(r.Tr("indicators"), edition(old), edition(now))
 }
 
-// Renamed describes how the title of a district and the details of some officers differ. It spells out no login or
-// address: a scheduled plan stores these texts, and erasing an officer removes only their names from them. That
-// includes the name in lists, which the erasure recognises by the marks «» around it.
+// Renamed describes how a configuration change affects display names. It returns one text for a changed district title,
+// and one for each changed name, login or e-mail address of the given officers.
+//
+// The texts never give the value of a login or an address. They may be stored, and an erasure of the officer's personal
+// data would not remove those values from them. It removes only the officer's name.
 func Renamed(before, after *Names, officers []string) []i18n.Text {
 	var changes []i18n.Text
 	if before.District != after.District {
@@ -526,7 +573,11 @@ func Renamed(before, after *Names, officers []string) []i18n.Text {
 	return changes
 }
 
-// schedule describes a record of scheduled changes, by their dates.
+// schedule describes a record that adds or removes scheduled configuration changes. It gives only their dates, as in "a
+// change is scheduled for DATE".
+//
+// A change's date comes from the id that follows the slash in its key. An empty Digest means that the change is no
+// longer pending.
 func (r *changeDescriber) schedule(_ string, _, changes *configlog.Schedule) string {
 	var parts []string
 	for _, key := range slices.Sorted(maps.Keys(*changes)) {

@@ -11,8 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/internal/configlog"
 )
 
-// calendar describes changes of edition, hours and closures. old is nil for the district's first calendar. For a later
-// one, it also keeps the parts of the message in r.calendarParts, from which the lines of the change are made.
+// calendar describes a change to the district's calendar: its edition, office hours and days off. The arguments are the
+// previous calendar and the new one. For the district's first calendar, the previous one is nil.
+//
+// The message for any later calendar can have several parts. These are also saved in r.calendarParts, so that they can
+// be shown on separate lines.
 func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	edition := func(d *calendar.Data) string { return d.Title.In(r.Lang) + r.Tr(", edition ") + d.Edition }
 	what := r.Tr("calendar")
@@ -32,7 +35,7 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	}
 
 	parts = append(parts, r.changedDays(old, now)...)
-	if len(parts) == 0 { // the calendars differ in something that is not compared here, such as a closure's legal basis
+	if len(parts) == 0 { // the difference is in something not compared here, such as a closure's legal basis
 		parts = append(parts, r.Tr("calendar details corrected; the days off are unchanged"))
 	}
 
@@ -40,7 +43,7 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	return what + ": " + strings.Join(parts, "; ")
 }
 
-// changedHours describes new office hours, or another first day for the same hours.
+// changedHours describes a change to a calendar's office hours, or to the date from which those hours apply.
 func (r *changeDescriber) changedHours(old, now *calendar.Data) string {
 	what := r.Tr("hours")
 	if len(now.Earlier) > 0 { // otherwise the hours apply to the whole calendar
@@ -54,11 +57,12 @@ func (r *changeDescriber) changedHours(old, now *calendar.Data) string {
 	return r.nowAndBefore(what, r.hours(old.Sessions), hours)
 }
 
-// changedDays describes how two calendars differ in their closures, their swapped days and their provisional years.
+// changedDays lists the differences between the days of two calendars. It covers closures, days off that are worked in
+// exchange for another day, and which years have only provisional holidays.
 func (r *changeDescriber) changedDays(old, now *calendar.Data) []string {
 	parts := r.closures(r.Tr("closed "), closuresNotIn(now.Closures, old.Closures))
 
-	// A day has not reopened if another closure now covers all of it, as one without hours does.
+	// Do not report a day as reopened if another closure now covers the whole day, as a closure without Hours does.
 	reopened := slices.DeleteFunc(closuresNotIn(old.Closures, now.Closures), func(removed calendar.Closure) bool {
 		return slices.ContainsFunc(now.Closures, func(c calendar.Closure) bool {
 			return c.Date == removed.Date && len(c.Hours) == 0
@@ -79,7 +83,7 @@ func (r *changeDescriber) changedDays(old, now *calendar.Data) []string {
 		}
 	}
 	for _, year := range now.Provisional {
-		// A year after the end of the old calendar is new, and so not provisional "again".
+		// A year after the end of the old calendar is new, so it is not provisional "again".
 		wasFinal := !slices.Contains(old.Provisional, year) && year <= old.To.Year()
 		if wasFinal {
 			parts = append(parts, r.Tr("the days off of %d are provisional again", year))
@@ -88,8 +92,9 @@ func (r *changeDescriber) changedDays(old, now *calendar.Data) []string {
 	return parts
 }
 
-// closures returns one text, which begins with what, for each run of consecutive days in list that are closed for the
-// same reason and the same hours.
+// closures describes a list of office closures, such as holidays. Consecutive days with the same title and hours are
+// merged into one text, as in "closed from 16 to 20 February 2026 (Tết)". The first argument is the prefix of each
+// text, which is "closed " in this example.
 func (r *changeDescriber) closures(what string, list []calendar.Closure) []string {
 	var parts []string
 	for len(list) > 0 {
@@ -118,9 +123,9 @@ func (r *changeDescriber) hours(sessions []calendar.Sessions) string {
 	})
 }
 
-// weekdays names some days of the week, such as "Monday–Wednesday, Friday".
+// weekdays formats a set of days of the week in the reader's language, such as "Monday–Wednesday, Friday".
 func (r *changeDescriber) weekdays(days calendar.Weekdays) string {
-	// A file writes a day as the first three letters of its English name.
+	// days.String abbreviates each day to the first three letters of its English name, so replace those.
 	words := []string{"-", "–"}
 	for day := time.Sunday; day <= time.Saturday; day++ {
 		words = append(words, strings.ToLower(day.String()[:3]), i18n.Weekday(day).In(r.Lang))
@@ -128,7 +133,9 @@ func (r *changeDescriber) weekdays(days calendar.Weekdays) string {
 	return strings.NewReplacer(words...).Replace(days.String())
 }
 
-// closuresNotIn returns the closures that others lacks.
+// closuresNotIn returns the closures (such as holidays) from the first list that do not appear in the second. Two
+// closures match if they have the same date and hours, and the same title in at least one language. A closure therefore
+// still matches if only its translation has changed.
 func closuresNotIn(closures, others []calendar.Closure) []calendar.Closure {
 	return slices.DeleteFunc(slices.Clone(closures), func(c calendar.Closure) bool {
 		return slices.ContainsFunc(others, func(o calendar.Closure) bool {
@@ -137,7 +144,8 @@ func closuresNotIn(closures, others []calendar.Closure) []calendar.Closure {
 	})
 }
 
-// workedNotIn returns the worked days that others lacks.
+// workedNotIn returns the days from the first list whose dates do not appear in the second. Each is a weekly day off on
+// which offices open, such as a Saturday that is worked in exchange for an extra holiday.
 func workedNotIn(worked, others []calendar.WorkedDay) []calendar.WorkedDay {
 	return slices.DeleteFunc(slices.Clone(worked), func(w calendar.WorkedDay) bool {
 		return slices.ContainsFunc(others, func(o calendar.WorkedDay) bool { return o.Date == w.Date })

@@ -10,7 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// adoptions describes those adoptions of a procedure, or of calendars, that a record adds or changes.
+// adoptions describes a change to the list of adoptions for one procedure, or for calendars. An adoption is a decision
+// to use a version from a given date. Only new and changed adoptions are described, as in "Building permit, version 2:
+// adopted". The key is the name of the procedure, and is not used for calendars.
 func (r *changeDescriber) adoptions(key string, old, now *[]configlog.Adoption) string {
 	changed := slices.DeleteFunc(deref(now), func(a configlog.Adoption) bool {
 		return slices.ContainsFunc(deref(old), func(before configlog.Adoption) bool { return reflect.DeepEqual(a, before) })
@@ -36,7 +38,9 @@ func (r *changeDescriber) adoptions(key string, old, now *[]configlog.Adoption) 
 	})
 }
 
-// wards lists the standard units and bindings, or returns "" for nil.
+// wards describes the organisation that a province prescribes for all its wards (local districts). The text lists the
+// units that each ward must have, followed by each role and the units that perform it. The result is "" if the argument
+// is nil.
 func (r *changeDescriber) wards(wards *organisation.Wards) string {
 	var parts []string
 	titles := map[string]string{}

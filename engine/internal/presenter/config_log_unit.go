@@ -8,8 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// unit describes each change to a unit. old is nil for a new unit, and now for one that was dissolved. It updates the
-// unit's title in r.units, so that later changes use the title of their time.
+// unit describes a configuration change that adds, modifies or dissolves a unit. The old parameter is nil for a new
+// unit, and the now parameter is nil for a dissolved unit. It also updates the title in r.units, so that later messages
+// use the title that the unit had at their time.
 func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	if now == nil {
 		return r.Tr("existing::unit ") + titleOf(r.units, id) + r.Tr(" dissolved")
@@ -28,8 +29,8 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 		return oldTitle + r.Tr(": wording changed")
 	}
 
-	// r.addition is set if the last part gives a detail that was empty before: it is that part without "before: none".
-	// The method lines shows it in place of the whole message, so it needs the title and the earlier parts too.
+	// r.addition is set if the last part describes a detail that was empty before. The lines method shows r.addition in
+	// place of the whole message, so prefix it with the title and the earlier parts.
 	if r.addition != "" {
 		earlier := slices.Clone(parts[:len(parts)-1])
 		r.addition = oldTitle + ": " + strings.Join(append(earlier, r.addition), "; ")
@@ -37,7 +38,7 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	return oldTitle + ": " + strings.Join(parts, "; ")
 }
 
-// newUnit describes a unit that was added, with its head, its predecessors and its officers.
+// newUnit describes a newly added unit, with its head, its officers and any units that it replaces.
 func (r *changeDescriber) newUnit(title string, unit *organisation.Unit) string {
 	var parts []string
 	if unit.Head != "" {
@@ -56,7 +57,8 @@ func (r *changeDescriber) newUnit(title string, unit *organisation.Unit) string 
 	return r.added(r.Tr("unit %s added", title) + textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")))
 }
 
-// unitDifferences describes how two versions of a unit differ: first in their details, and then in their officers.
+// unitDifferences returns one text for each difference between two versions of a unit. Changes to details such as the
+// title or head come first, and then changes to the officers.
 func (r *changeDescriber) unitDifferences(old, now *organisation.Unit) []string {
 	var parts []string
 	differs := func(msg i18n.Msg, was, is string) {
@@ -79,15 +81,16 @@ func (r *changeDescriber) unitDifferences(old, now *organisation.Unit) []string 
 
 	if staff := r.officers(old.Officers, now.Officers); len(staff) > 0 {
 		parts = append(parts, staff...)
-		// nowAndBefore leaves in r.addition a wording without "before: none", which unit puts in place of the last part.
-		// An officer who joined or left does not reset it, so that of an earlier part would replace theirs. If it does
-		// belong to the last part, clearing it merely keeps the longer wording.
+		// [changeDescriber.unit] assumes that r.addition is the short form of the last part. The last part is now about
+		// an officer, but r.addition may be left over from an earlier part, so clear it. At worst, the last part is
+		// then shown in its long form.
 		r.addition = ""
 	}
 	return parts
 }
 
-// assignment says how the cases of a unit get an officer.
+// assignment describes how a unit assigns cases to its officers: by hand, or automatically to the officer with the
+// fewest cases.
 func (r *changeDescriber) assignment(unit *organisation.Unit) string {
 	if unit.Assignment == organisation.LeastLoaded {
 		return r.Tr("to the officer with the fewest cases")
@@ -95,7 +98,8 @@ func (r *changeDescriber) assignment(unit *organisation.Unit) string {
 	return r.Tr("assignment::by hand")
 }
 
-// officers describes who joined, who left and whose roles changed.
+// officers compares two lists of a unit's officers. It returns one text for each officer who joined, left or changed
+// roles.
 func (r *changeDescriber) officers(old, now []organisation.Officer) []string {
 	find := func(list []organisation.Officer, id string) *organisation.Officer {
 		if i := slices.IndexFunc(list, func(o organisation.Officer) bool { return o.ID == id }); i >= 0 {

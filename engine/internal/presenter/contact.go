@@ -20,8 +20,10 @@ var (
 	phoneMarks   = strings.NewReplacer(" ", "", ".", "", "-", "", "(", "", ")", "")
 )
 
-// ParseContact returns the first e-mail address and the first telephone number in the text that a clerk has typed. An
-// e-mail address must be a whole word, because a part of a word would be somebody else's address.
+// ParseContact extracts the first e-mail address and the first telephone number from free text, such as an applicant's
+// contact details. Either result is "" if it is not found. The telephone number is returned without spaces or
+// punctuation, except for a leading "+". An e-mail address must be a whole word, because part of a misspelt address
+// could be somebody else's address.
 func ParseContact(typed string) outbound.Recipient {
 	var to outbound.Recipient
 	words := strings.FieldsFunc(typed, func(r rune) bool { return strings.ContainsRune(" \t\r\n,;:/<>", r) })
@@ -39,7 +41,8 @@ func ParseContact(typed string) outbound.Recipient {
 
 	for _, written := range phoneNumber.FindAllString(typed, -1) {
 		number := phoneMarks.Replace(written)
-		// The pattern counts separators too, and so finds "1.2.2026". No international number exceeds 15 digits.
+		// Check the length without separators, because the pattern also matches dates such as "1.2.2026". No
+		// international number exceeds 15 digits.
 		hasValidLength := len(number) >= 8 && len(strings.TrimPrefix(number, "+")) <= 15
 		if hasValidLength {
 			to.Phone = number
@@ -49,12 +52,13 @@ func ParseContact(typed string) outbound.Recipient {
 	return to
 }
 
-// WithoutPhoneMarks removes the spaces and punctuation with which people group the digits of a telephone number.
+// WithoutPhoneMarks removes spaces, dots, hyphens and parentheses from a telephone number.
 func WithoutPhoneMarks(number string) string { return phoneMarks.Replace(number) }
 
-// ContactProblem says what is wrong with a contact that is meant as an e-mail address or a telephone number, but to which
-// nothing could be sent, or which has several lines. It returns the zero Text for anything else, including a remark
-// such as "none". In Viet Nam it also checks the length of a national number.
+// ContactProblem validates typed contact details. It returns a message if the text looks like an e-mail address or a
+// telephone number but is malformed, or if it has several lines. Otherwise it returns the zero Text, so a remark such
+// as "none" is accepted. If isVietnam is true, a national number (one with a single leading 0) must have 10 or 11
+// digits.
 func ContactProblem(typed string, isVietnam bool) i18n.Text {
 	to := ParseContact(typed)
 	isVietnameseNumber := isVietnam && isNational.MatchString(to.Phone)

@@ -18,7 +18,9 @@ func (c *Case) person(officer string) view.Person {
 	return view.Person{ID: officer, Name: c.officer(officer)}
 }
 
-// correction describes the correction of an entry. It has the old values only if Entries are read.
+// correction describes the correction that an entry requests, applies or declines, such as fixing a value or reopening
+// the case. entry.Correction must not be nil. The old values of corrected fields are included only if c.Entries is
+// loaded.
 func (c *Case) correction(entry *journal.Entry) *view.Correction {
 	correction := entry.Correction
 	doc := &view.Correction{
@@ -31,9 +33,9 @@ func (c *Case) correction(entry *journal.Entry) *view.Correction {
 		DuplicateOf: correction.DuplicateOf,
 	}
 
-	// If the parent or a child passed the correction on or caused it, that case is shown as the requester.
+	// If the correction came from the parent or a child case, show that case as the requester.
 	switch {
-	case entry.Child.ID == "": // no relative is involved, so the officer's name stays
+	case entry.Child.ID == "": // no other case is involved, so keep the officer's name
 	case entry.Actor == journal.Parent:
 		doc.AskedBy.Name = c.tr("the parent case")
 	default:
@@ -45,19 +47,20 @@ func (c *Case) correction(entry *journal.Entry) *view.Correction {
 		}
 	}
 
-	// The other events, such as voiding or reopening, are not described by old and new values.
+	// Other kinds of correction, such as voiding or reopening, have no old and new values.
 	if correction.Event == journal.EventCorrect {
 		doc.Changes = append(c.valueChanges(entry), mapSlice(correction.Extensions, c.extensionChange)...)
 	}
 	return doc
 }
 
-// valueChanges lists the values and documents that an entry corrects, or asks to correct.
+// valueChanges lists the fields and documents that an entry corrects or asks to correct. Each field is given with its
+// old and new value.
 func (c *Case) valueChanges(e *journal.Entry) []view.ValueChange {
 	// The entry has only the new values, so replay the journal up to it for the old ones.
 	var before casefile.Case
 	for i := 0; i < len(c.Entries) && c.Entries[i].Seq < e.Seq; i++ {
-		// The old values are only for display. If the replay fails, those that it has found so far are shown.
+		// The old values are only for display, so if the replay fails, use the values found so far.
 		if err := casefile.Apply(&before, &c.Entries[i]); err != nil {
 			break
 		}
@@ -82,7 +85,8 @@ func (c *Case) valueChanges(e *journal.Entry) []view.ValueChange {
 	return changes
 }
 
-// extensionChange describes the correction of an extension like that of a value.
+// extensionChange describes a correction to the extension of a time limit as an old and a new value, so that it can be
+// listed with corrected fields.
 func (c *Case) extensionChange(corrected journal.CorrectedExtension) view.ValueChange {
 	change := view.ValueChange{
 		Name:  corrected.Timer,
@@ -96,7 +100,8 @@ func (c *Case) extensionChange(corrected journal.CorrectedExtension) view.ValueC
 	return change
 }
 
-// readable formats a value for people. It returns "" for a personal one that is not in Private.
+// readable formats a field value for display. A personal value is stored outside the journal, so readable looks it up
+// in c.Private, and returns "" if it is not there.
 func (c *Case) readable(d *journal.FieldValue) string {
 	if d.Commitment.IsZero() {
 		return c.value(d)
@@ -104,7 +109,9 @@ func (c *Case) readable(d *journal.FieldValue) string {
 	return c.title(c.Labels.Choices[d.Name], string(c.PrivateValue(d.Name, d.Commitment)))
 }
 
-// correctionAction says what an entry of a correction did.
+// correctionAction returns the line in a case's history for an entry that requests, applies, confirms or declines a
+// correction. The line says what is corrected, and may name who asked for it, as in "Declined the request of NAME:
+// ...".
 func (c *Case) correctionAction(entry *journal.Entry) string {
 	correction := c.correction(entry)
 	var details []string
@@ -120,13 +127,13 @@ func (c *Case) correctionAction(entry *journal.Entry) string {
 	what := correction.Title + inParentheses(details, "; ")
 
 	requester := correction.AskedBy
-	isFromRelative := entry.Child.ID != "" // the parent or a child passed it on or caused it
+	isFromRelative := entry.Child.ID != "" // the correction came from the parent or a child case
 	answersRequest := correction.Request > 0
 	isDeclined := entry.Kind == journal.CorrectionDeclined
 	switch {
 	case entry.Kind == journal.CorrectionRequested:
 		return c.tr("Request to ") + i18n.Uncapitalise(what)
-	// A request that a relative caused has no officer behind it, so its answer names no requester.
+	// A request caused by a related case has no officer behind it, so do not name a requester.
 	case isFromRelative && answersRequest && isDeclined:
 		return c.tr("Declined: ") + i18n.Uncapitalise(what)
 	case isFromRelative && answersRequest:
@@ -136,8 +143,8 @@ func (c *Case) correctionAction(entry *journal.Entry) string {
 		return c.tr("Request withdrawn: ") + i18n.Uncapitalise(what)
 	case isDeclined:
 		return c.tr("Declined the request of ") + requester.Name + ": " + i18n.Uncapitalise(what)
-	// A correction from the parent has the parent as its actor, which says where it came from. One from a child must
-	// say which child.
+	// For a correction from a child case, say which child. A correction from the parent needs no such note, because the
+	// entry's actor is the parent.
 	case isFromRelative && entry.Actor != journal.Parent:
 		return what + c.tr(", as in ") + requester.Name
 	case correction.Alone:
@@ -148,7 +155,8 @@ func (c *Case) correctionAction(entry *journal.Entry) string {
 	return what
 }
 
-// pending describes the correction that waits for a head, or returns nil.
+// pending describes the correction that is waiting for a unit head's confirmation, or returns nil if there is none. The
+// journal parameter must hold all the case's entries in display form.
 func (c *Case) pending(journal []view.Entry) *view.PendingCorrection {
 	pending := c.File.Pending
 	if pending == nil {
@@ -167,12 +175,19 @@ func (c *Case) pending(journal []view.Entry) *view.PendingCorrection {
 	}
 }
 
-// confirmers names the heads of whom one must answer the pending request at an instant, or returns "".
+// confirmers returns the names of the people who may confirm or decline the case's pending correction at the given
+// time, joined by "or". It returns "" if no correction is pending or nobody can confirm it.
 func (c *Case) confirmers(at time.Time) string {
 	return joinMapped(decider.Confirmers(c.Machine, c.ConfigLog.Timeline, c.File, at), c.tr(" or "), c.officer)
 }
 
-// Caveat says what the case rests on that is in doubt, without a final full stop. It returns "" if nothing is.
+// Caveat returns a warning if the displayed state of the case may be unreliable, and "" otherwise. The text has no
+// final full stop. There are three reasons for a warning:
+//
+//   - The district has moved to another system, so an open case may be out of date.
+//   - An officer has stated that the application arrived earlier than it was entered, and that date selected the case's
+//     procedure version. No unit head has confirmed the date.
+//   - The case has acted on a child case's answer, and that answer was later withdrawn.
 func (c *Case) Caveat() string {
 	file := c.File
 	if c.ConfigLog.HasLeft() && !file.Ended() {
@@ -190,10 +205,11 @@ func (c *Case) Caveat() string {
 
 	pending := deref(file.Pending)
 	heads := c.confirmers(c.Now)
-	anyHead := c.tr("a head") // stands in if no request about the matter is pending, or nobody can confirm it
+	anyHead := c.tr("a head") // fallback if no relevant request is pending, or nobody can confirm it
 
-	// The case may have its version only because of an earlier receipt that no head has confirmed. The sentence tells
-	// the reader what can still be done: a head can answer a pending request, and an open case can be entered again.
+	// The case may have its procedure version only because of an earlier time of receipt that no head has confirmed.
+	// Tell the reader what can still be done: a head can answer a pending request, and an open case can be entered
+	// again.
 	if file.HasVersionOfStatedReceipt(c.ConfigLog.Timeline) {
 		switch {
 		case pending.Event == journal.EventReceivedEarlier:
@@ -206,7 +222,7 @@ func (c *Case) Caveat() string {
 		}
 	}
 
-	// It may also have acted on the ending of a child that was undone since.
+	// The case may also have acted on the ending of a child case that has since been undone.
 	var children []string
 	for i := range file.Children {
 		if file.Children[i].IsRollbackPending() {
@@ -214,13 +230,13 @@ func (c *Case) Caveat() string {
 		}
 	}
 	if len(children) > 0 {
-		// The heads of a pending request are named only if that request is about a reopened child.
+		// Name the heads only if the pending request is about a reopened child.
 		decider := cmp.Or(textIf(pending.Child != "", heads), anyHead)
 		add("The case moved on after an answer that has since been withdrawn (child case %s); %s has yet to decide whether the case goes back to wait for a new answer",
 			strings.Join(children, ", "), decider)
 	}
 
-	// This adds to the sentence above: one of those children has since answered again.
+	// One of those children may since have answered again, with an objection.
 	if slices.ContainsFunc(file.Children, func(ch casefile.Child) bool { return ch.IsRollbackPending() && file.Objects(&ch) }) {
 		add("The new answer is an objection")
 	}

@@ -12,15 +12,20 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Queue returns what the case waits for at the counter, or "".
+// Queue returns the kind of work that the case needs at the front desk, such as accepting the application or handing
+// over the result. It returns "" if the case needs none.
 func (c *Case) Queue() view.Queue {
 	return view.Queue(record.QueueOf(c.Machine, c.File))
 }
 
-// PreviewDue returns the due date that the receipt would show if the case were opened and accepted now. The opening may
-// be incomplete. The result is nil if there is no such date, or if one of the two moves fails on the values given.
+// PreviewDue returns the due date that the applicant's receipt would show if the case were opened and accepted now. It
+// lets a form show the date while it is being filled in, so the command that opens the case may be incomplete. Nothing
+// is stored.
+//
+// PreviewDue returns nil if there would be no due date, or if the procedure would refuse the command.
 func (c *Case) PreviewDue(opening decider.Command, now time.Time) *time.Time {
-	// The form may be half filled in, and one actor tries both moves, so missing inputs and roles are not checked.
+	// Skip the checks for missing inputs and for roles, because the form may be incomplete and one actor tries both
+	// transitions.
 	const waived = decider.WaiveNeeds | decider.WaiveBy
 	try := func(before *casefile.Case, cmd *decider.Command) (*casefile.Case, error) {
 		var decision decider.Decision
@@ -31,14 +36,15 @@ func (c *Case) PreviewDue(opening decider.Command, now time.Time) *time.Time {
 		return decision.After(), nil
 	}
 
-	// A form that is still being filled in may well be refused. There is then no date to show, so errors are dropped.
+	// Ignore errors, because an incomplete form may well be refused. There is then no date to show.
 	opening.Event = journal.EventOpen
 	file, err := try(c.File, &opening)
 	if err != nil {
 		return nil
 	}
 
-	// If the opening issues no receipt, also try the move that accepts the application and issues one, if there is any.
+	// If the opening issues no receipt, also try the transition that accepts the application and issues one, if there
+	// is any.
 	transitions := c.Machine.State(file.State).Transitions
 	accept := slices.IndexFunc(transitions, (*procedure.Transition).IssuesReceipt)
 	if accept >= 0 && !c.Machine.Open.IssuesReceipt() {

@@ -17,29 +17,31 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Names are the display names of a district and its officers. They are stored outside the
-// register, whose hashed records hold only ids, so that they can be erased. An officer who
-// has left keeps their name until then, because old cases refer to them.
+// Names holds the display names of a district and its officers. Officers' names are stored outside the hashed
+// configuration log, so that they can be erased. The name of an officer who has left is kept until it is erased,
+// because old cases refer to that officer.
 type Names struct {
 	// District is the district's title, or its id if it has none.
 	District i18n.Text
-	// Officers are the officers who have a name or a login, by id.
+	// Officers holds the officers who have a name or a login, keyed by id.
 	Officers map[string]organisation.Person
-	// Histories has the earlier names too, by id. An officer who is missing here has the same name at all times.
+	// Histories holds officers' earlier names too, keyed by id. An officer who is not listed has always had the same
+	// name.
 	Histories map[string]configlog.NameHistory
 }
 
-// Officer returns the latest name of an officer, or their id if they have none.
+// Officer returns the latest name of an officer, or the id if the officer has no name.
 func (n *Names) Officer(id string) string { return cmp.Or(n.Officers[id].Name, id) }
 
-// District is what documents in one language need to know of a district.
+// District holds the configuration and names that are needed to display a district and its cases in one language.
 type District struct {
 	Lang      i18n.Lang
 	ConfigLog *configlog.State
-	// Continued are the registers of the districts that this one continues.
+	// Continued holds the configurations of the districts that were merged into this district.
 	Continued []*configlog.State
 	Names     *Names
-	// Receiver is set by [District.WithReceiver].
+	// Receiver is the other district whose front desk received the case being shown, or nil; see
+	// [District.WithReceiver].
 	Receiver *District
 	// TitleOf returns the title of any district. It may be nil, and other districts are then shown by id.
 	TitleOf func(district string) i18n.Text
@@ -48,8 +50,9 @@ type District struct {
 	UnitTitleOf func(district, unit string, at time.Time) i18n.Text
 }
 
-// WithReceiver returns a copy of d for the cases that the desk of another district took in. The copy also names the
-// officers of that district, who appear in the journal as "district:id".
+// WithReceiver returns a copy of d that can also name the officers of a second district, the receiver. It is needed
+// when an applicant has handed in an application for d at the receiver's front desk. The case's journal then identifies
+// those officers as "district:id", and the copy shows them as "Name (District title)".
 func (d *District) WithReceiver(receiver *District) *District {
 	next := *d
 	next.Receiver = receiver
@@ -60,8 +63,9 @@ func (d *District) WithReceiver(receiver *District) *District {
 	}
 	maps.Copy(next.Names.Officers, d.Names.Officers)
 
-	// The serving officers include those without a name, and the names include those who have left. A journal names an
-	// officer with the district of that time, which may be one that the receiver has continued since.
+	// Use both lists: the current officers include those without a name, and Names includes those who have left. A
+	// journal gives an officer's district as it was at the time, so also cover the districts that have since merged
+	// into the receiver.
 	org := receiver.Organisation()
 	officers := slices.AppendSeq(slices.Clone(org.People()), maps.Keys(receiver.Names.Officers))
 	lineage := append([]string{receiver.ConfigLog.District}, org.Continues()...)
@@ -79,13 +83,14 @@ func (d *District) tr(msg i18n.Msg, args ...any) string { return msg.In(d.Lang, 
 // Title returns the title of the district.
 func (d *District) Title() string { return d.Names.District.In(d.Lang) }
 
-// Calendar returns the calendar that is in force.
+// Calendar returns the district's latest calendar.
 func (d *District) Calendar() *calendar.Calendar { return d.ConfigLog.LatestCalendar() }
 
 // Organisation returns the units and officers that the district has now.
 func (d *District) Organisation() *organisation.View { return d.ConfigLog.Timeline.Latest() }
 
-// Unit returns a current or former unit of the lineage, or nil.
+// Unit returns the unit with the given id, or nil if there is none. It also finds dissolved units, and the units of
+// districts that were merged into this district.
 func (d *District) Unit(id string) *organisation.Unit {
 	u := d.ConfigLog.Timeline.Unit(id)
 	for i := 0; u == nil && i < len(d.Continued); i++ {
@@ -94,7 +99,7 @@ func (d *District) Unit(id string) *organisation.Unit {
 	return u
 }
 
-// UnitTitle returns the latest title of a unit, or its id if the lineage never had it.
+// UnitTitle returns the latest title of a current or former unit, or the id if [District.Unit] does not find the unit.
 func (d *District) UnitTitle(id string) string {
 	if u := d.Unit(id); u != nil {
 		return u.Title.In(d.Lang)
@@ -102,13 +107,14 @@ func (d *District) UnitTitle(id string) string {
 	return id
 }
 
-// Assignee describes a holder by the present names.
+// Assignee describes the unit and officer that hold a case, using their current names.
 func (d *District) Assignee(h journal.Assignee) view.Assignee {
 	return d.assigneeAt(h, d.present())
 }
 
-// Document describes the district with the procedures that it runs. It leaves some fields, such as Planned and
-// Elsewhere, to the caller.
+// Document returns the display form of the district: its units, officers, leave and procedures. The runs parameter
+// lists the procedures that the district runs. The caller fills in some remaining fields, such as Planned and
+// Elsewhere.
 func (d *District) Document(runs []*source.Summary) view.District {
 	org := d.Organisation()
 	doc := view.District{
@@ -173,13 +179,16 @@ func (d *District) Document(runs []*source.Summary) view.District {
 		})
 	}
 
-	// The procedures come last, because they mark vacant roles in doc.Units.
+	// Add the procedures last, because that marks vacant roles in doc.Units.
 	d.addProcedures(&doc, runs)
 	return doc
 }
 
-// addProcedures adds procedures to the document of the district. Those with the same bindings share one map, because
-// a province's wards would otherwise keep hundreds of thousands.
+// addProcedures fills in doc.Procedures from the procedures that the district runs. It also marks in doc.Units the
+// roles that no officer fills.
+//
+// Each procedure has a map from its roles to the units that perform them. Procedures with equal maps share a single
+// map, to save memory. Otherwise the districts of a province would together hold hundreds of thousands of maps.
 func (d *District) addProcedures(doc *view.District, runs []*source.Summary) {
 	org := d.Organisation()
 	shared := map[string]map[string][]string{}
@@ -214,7 +223,8 @@ func (d *District) addProcedures(doc *view.District, runs []*source.Summary) {
 	}
 }
 
-// markVacant notes that a role is vacant in some units. Several procedures may share a role, and a unit lists it once.
+// markVacant adds a role to the list of vacant roles of each given unit in doc. It skips a unit that already lists the
+// role, because several procedures may share a role.
 func markVacant(doc *view.District, role string, units []*organisation.Unit) {
 	for _, vacant := range units {
 		if unit := doc.Unit(vacant.ID); !slices.Contains(unit.Vacant, role) {
@@ -223,7 +233,8 @@ func markVacant(doc *view.District, role string, units []*organisation.Unit) {
 	}
 }
 
-// RoleTitles returns the titles of all roles in a district that runs these procedures.
+// RoleTitles returns the display titles of the district's roles, keyed by role name. It covers the roles declared by
+// the given procedures, and common roles such as administrator that have a built-in title.
 func (d *District) RoleTitles(runs []*source.Summary) map[string]string {
 	org := d.Organisation()
 	names := []string{organisation.ListReader, organisation.Auditor, organisation.Administrator}
@@ -236,7 +247,7 @@ func (d *District) RoleTitles(runs []*source.Summary) map[string]string {
 		}
 	}
 
-	// A usual role has a title even if no procedure in force declares it.
+	// Start with the built-in titles, so that a common role has a title even if no current procedure declares it.
 	titles := map[string]string{}
 	for _, name := range names {
 		if title := procedure.Keyword(name); title.EN != name {

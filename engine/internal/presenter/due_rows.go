@@ -9,8 +9,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// dueRows words the due dates of an open case: that of its result, and then each earlier one. step is the timer of the
-// visit, and has expired only if that makes an office late.
+// dueRows returns the due dates of an open case as labelled rows for display. The due date of the result comes first,
+// followed by any earlier due dates, such as the current step's.
+//
+// The step parameter is the current step's timer. If step.Expired is true, its row says that the step is late. The
+// caller must therefore clear that field if the office is not at fault, as when the case waits for the applicant.
 func (c *Case) dueRows(step *sla.Timer) (rows []view.Value) {
 	result := c.File.ResultTimer()
 	hasResultDue := result != nil && !result.Due.IsZero()
@@ -39,14 +42,16 @@ func (c *Case) dueRows(step *sla.Timer) (rows []view.Value) {
 	return rows
 }
 
-// bindingTimers returns the timers whose due dates somebody has to work to, the earliest first.
+// bindingTimers returns the active timers that currently set a deadline, earliest due date first. The step parameter is
+// the current step's timer, which is considered along with the case's own timers. Paused timers are left out, except
+// for a case timer that had already expired.
 func (c *Case) bindingTimers(step *sla.Timer) (timers []*sla.Timer) {
 	if step.Active && !step.Paused() {
 		timers = append(timers, step)
 	}
 	for i := range c.File.Timers {
 		timer := &c.File.Timers[i]
-		if timer.Active && (timer.Expired || !timer.Paused()) { // one that expired before its pause is still late
+		if timer.Active && (timer.Expired || !timer.Paused()) { // a timer that expired before its pause is still late
 			timers = append(timers, timer)
 		}
 	}
@@ -56,7 +61,7 @@ func (c *Case) bindingTimers(step *sla.Timer) (timers []*sla.Timer) {
 	return timers
 }
 
-// timerDates formats the due date of a timer, and the district's own tighter date if there is one.
+// timerDates formats a timer's due date, followed by the district's own earlier target date if there is one.
 func (c *Case) timerDates(timer *sla.Timer) string {
 	text := c.FormatDue(timer.Due)
 	if !timer.Target.IsZero() && timer.Target.Before(timer.Due) {
@@ -65,12 +70,13 @@ func (c *Case) timerDates(timer *sla.Timer) string {
 	return text
 }
 
-// dueRowTitle names a limit other than that of the result.
+// dueRowTitle returns the label to show beside the due date of the named timer. This is "Step due" for the current
+// step's timer, and otherwise the timer's title or name.
 func (c *Case) dueRowTitle(timer string) string {
 	if timer == sla.StepTimer {
 		return c.tr("Step due")
 	}
-	if declared := c.Machine.Timer(timer); declared != nil { // the procedure in a proof may lack it
+	if declared := c.Machine.Timer(timer); declared != nil { // may be nil if the procedure was read from a proof file
 		return cmp.Or(declared.Title.In(c.Lang), timer)
 	}
 	return timer

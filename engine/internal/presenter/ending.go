@@ -11,8 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Ending says whether a decided case was refused. For any other, it lists the files of the current draft, if the caller
-// may read them. It also says what a reissue has withdrawn.
+// Ending summarises the result of a case for display. For a decided case, it says whether the application was refused,
+// and how the decision is to be handed to the applicant. Before the decision, it lists the files of the draft result,
+// if the caller may read them. c.History must be loaded.
+//
+// An office can withdraw a wrong result in order to issue a new one. The summary then says whether the signed document
+// and the official number are still those of the withdrawn result.
 func (c *Case) Ending() view.ResultSummary {
 	var hasDraft, isRefusal bool
 	isDraft := func(d journal.Document) bool { return d.Name == procedure.Draft }
@@ -20,11 +24,11 @@ func (c *Case) Ending() view.ResultSummary {
 		e := &c.History.Entries[i]
 		if slices.ContainsFunc(e.Documents, isDraft) {
 			hasDraft = true
-		} else if e.Route.IsReturn() { // a draft that was sent back must not pass for the one that awaits approval
+		} else if e.Route.IsReturn() { // a draft that was sent back must not appear to be awaiting approval
 			hasDraft = false
 		}
 
-		// A case may issue more than one decision, and the latest one stands.
+		// A case may issue more than one decision, and the latest applies.
 		if slices.Contains(e.Issued, procedure.Result) || slices.Contains(e.Issued, procedure.Refusal) {
 			isRefusal = slices.Contains(e.Issued, procedure.Refusal)
 		}
@@ -35,7 +39,7 @@ func (c *Case) Ending() view.ResultSummary {
 		IsNumberWithdrawn: c.File.IsWithdrawn(c.Machine, procedure.ResultNumber),
 	}
 
-	// The decision supersedes the draft, which could be mistaken for it.
+	// Omit the draft once there is a decision, because the draft could be mistaken for it.
 	if isDecided := !c.History.Decided().IsZero(); isDecided {
 		doc.IsRefusal = isRefusal
 		c.addHandOver(&doc)
@@ -56,7 +60,8 @@ func (c *Case) Ending() view.ResultSummary {
 	return doc
 }
 
-// addHandOver adds what the desk must know in order to hand the decision over.
+// addHandOver adds to doc what the front desk needs to give the decision to the applicant: the method of delivery, any
+// postal address, the fee and the amount paid.
 func (c *Case) addHandOver(doc *view.ResultSummary) {
 	values := c.Values()
 	switch {
@@ -66,7 +71,7 @@ func (c *Case) addHandOver(doc *view.ResultSummary) {
 	case values[procedure.ResultBy] == procedure.ResultByPost:
 		doc.ResultBy = procedure.ResultByPost
 		doc.Address = values[procedure.Address]
-	case c.IsReadable: // any other caller cannot tell what the applicant chose
+	case c.IsReadable: // without the personal values, the applicant's choice is unknown
 		doc.ResultBy = "desk"
 	}
 
@@ -78,8 +83,11 @@ func (c *Case) addHandOver(doc *view.ResultSummary) {
 	}
 }
 
-// signerTitle returns in what capacity a leader of the committee has signed: as its chair, who heads the topmost unit,
-// or in the chair's stead (Nghị định 30/2020/NĐ-CP, art. 13). It returns "" for any other signature.
+// signerTitle returns the job title to print above the signature on a document of a Vietnamese people's committee (a
+// local government). Nghị định 30/2020/NĐ-CP, art. 13 requires this title. The given entry records the signing.
+//
+// The result is the Vietnamese for "CHAIR" if the signer heads the topmost unit, and for "FOR THE CHAIR" otherwise. It
+// is "" outside Viet Nam, or if the step was not assigned to the signer role.
 func (c *Case) signerTitle(e *history.Entry) string {
 	if e.Before.Assignee.Role != procedure.RankSigner || !c.Calendar().Zone().IsVietnam() {
 		return ""
@@ -97,8 +105,13 @@ func (c *Case) signerTitle(e *history.Entry) string {
 	return i18n.T("prescribed::CHAIR").In(i18n.VI)
 }
 
-// proposedReason returns the reason of the officer's move that has led to the step in which some entries end, directly
-// or through a signature. It returns "" if there is none, or if the reason is not in Private.
+// proposedReason returns the reason that an officer gave for a decision, such as a refusal, so that the step that
+// issues the decision can reuse it. It returns "" if there is no such reason, or if the reason is not loaded in
+// c.Private.
+//
+// One officer proposes the decision, and another may then sign it. So proposedReason looks at the last two transitions
+// in the given entries, starting with the later one. It stops at a transition that no officer made, or that asked the
+// applicant for missing documents (Lacks).
 func (c *Case) proposedReason(entries []journal.Entry) string {
 	transitions := slices.DeleteFunc(journal.WithoutTakenBack(entries), func(e journal.Entry) bool {
 		return e.Kind != journal.Moved
@@ -116,10 +129,14 @@ func (c *Case) proposedReason(entries []journal.Entry) string {
 	return ""
 }
 
-// reasonForApplicant returns the reason that the applicant is given for an entry. If a clerk has sealed a signed
-// refusal, that is the reason which was signed, whatever the clerk has entered.
+// reasonForApplicant returns the reason to show the applicant for an entry. That is the reason that the officer entered
+// with it, with two exceptions:
+//
+//   - A refusal may be signed by a leader and then issued by a clerk. The applicant gets the reason that was signed,
+//     not the clerk's.
+//   - The reason for a transfer is meant for the receiving office, so the result is "".
 func (c *Case) reasonForApplicant(e *journal.Entry) string {
-	if e.Kind == journal.Transferred || e.OpensSuccessor() { // a transfer's reason is for the receiving office
+	if e.Kind == journal.Transferred || e.OpensSuccessor() { // the entry that sends or receives a transfer
 		return ""
 	}
 
@@ -136,16 +153,20 @@ func (c *Case) reasonForApplicant(e *journal.Entry) string {
 	return cmp.Or(c.proposedReason(c.Entries[:e.Seq-1]), entered)
 }
 
-// refusalReasonHelp tells the officers who propose, sign and seal a refusal which of their reasons the applicant will
-// read; see [Case.reasonForApplicant]. It returns "" for any other move.
+// refusalReasonHelp returns help text for the reason field of a form, if the form's transition is part of refusing an
+// application. Otherwise it returns "".
+//
+// A refusal is proposed, perhaps signed, and then issued by a clerk. The applicant reads only one of the reasons
+// entered in those steps; see [Case.reasonForApplicant]. The text tells the officer whether the applicant will read
+// this one.
 func (c *Case) refusalReasonHelp(transition *procedure.Transition) string {
-	// To is "" for a branch that stays in its state, or refuses the move.
+	// To is "" for a branch that stays in its state, or that rejects the transition.
 	leadsTo := func(transition *procedure.Transition, isWanted func(*procedure.State) bool) bool {
 		return slices.ContainsFunc(transition.Branches, func(branch procedure.Branch) bool {
 			return branch.To != "" && isWanted(c.Machine.State(branch.To))
 		})
 	}
-	// A signature that needs a reason of its own does not count, because the applicant then reads that reason and not
+	// Ignore a signing transition that requires its own reason, because the applicant then reads that reason and not
 	// the proposer's.
 	signsRefusal := func(state *procedure.State) bool {
 		return slices.ContainsFunc(state.Transitions, func(next *procedure.Transition) bool {
@@ -155,10 +176,11 @@ func (c *Case) refusalReasonHelp(transition *procedure.Transition) string {
 	}
 
 	switch {
-	// The move leads to the clerk's sealing, directly or through a signature.
+	// The transition leads to the step in which a clerk issues the refusal, directly or after a signature.
 	case leadsTo(transition, sealsRefusal), leadsTo(transition, signsRefusal):
 		return c.tr("The applicant will read this in the refusal, word for word.")
-	// The move is the clerk's sealing. The form of an opening is for a case that has no state to look up yet.
+	// The transition is the clerk's issuing of the refusal. Check Started first, because a case that is being opened
+	// has no state yet.
 	case c.File.Started() && issuesRefusal(transition) && sealsRefusal(c.Machine.State(c.File.State)):
 		return c.tr("Enter the reason from the signed refusal. The applicant sees the signed reason, whatever you enter here.")
 	default:
@@ -166,7 +188,7 @@ func (c *Case) refusalReasonHelp(transition *procedure.Transition) string {
 	}
 }
 
-// sealsRefusal reports whether a state is one in which a clerk issues a refusal.
+// sealsRefusal reports whether a state is one in which a clerk stamps and issues the refusal of an application.
 func sealsRefusal(state *procedure.State) bool {
 	return state.Owner == procedure.RankClerk && slices.ContainsFunc(state.Transitions, issuesRefusal)
 }

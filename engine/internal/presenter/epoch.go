@@ -5,7 +5,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Epochs describes the epochs of a district, the oldest first. It returns nil if there are none.
+// Epochs lists a district's epochs for display, oldest first, or returns nil if there are none. An epoch is one
+// generation of the district's database, begun for example after a restore from a backup.
 func Epochs(state *configlog.State) []view.Epoch {
 	var all []view.Epoch
 	for _, epoch := range state.Epochs() {
@@ -24,7 +25,8 @@ func Epochs(state *configlog.State) []view.Epoch {
 	return all
 }
 
-// LastEpoch describes the latest epoch of a district that has one.
+// LastEpoch returns the last of the district's [Epochs] (database generations, begun for example by a restore). It
+// panics if the district has none.
 func LastEpoch(state *configlog.State) view.Epoch {
 	all := Epochs(state)
 	return all[len(all)-1]

@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Fee returns the amount that the office has charged, or else what the procedure says of its fee, or "".
+// Fee returns the case's fee as text for display. That is the amount that the office has set for this case or, if no
+// amount is set, the procedure's general statement of its fee. Fee returns "" if there is neither.
 func (c *Case) Fee() string {
 	if due := c.Values()[procedure.FeeDue]; due != "" {
 		return c.written(procedure.FeeDue, due)
@@ -16,8 +17,8 @@ func (c *Case) Fee() string {
 	return procedure.ShownFee(c.Machine, c.Definition).In(c.Lang)
 }
 
-// OutstandingFee is [Case.Fee] while the applicant may still have to pay. It is "" after a refusal, after a payment of
-// all that was charged, and once the case has ended.
+// OutstandingFee returns [Case.Fee] if the applicant may still have to pay. It returns "" once the fee is paid in full,
+// the application is refused, or the case has ended.
 func (c *Case) OutstandingFee() string {
 	paid := c.File.Value(procedure.FeePaid)
 	isPaid := paid.Type == procedure.Money && paid.Int >= c.File.Value(procedure.FeeDue).Int
@@ -27,10 +28,13 @@ func (c *Case) OutstandingFee() string {
 	return c.Fee()
 }
 
-// Payment returns the fee that was paid, as corrected since, and when it was recorded. Both are zero if there is none.
+// Payment returns the fee that was paid in this case, including any corrections, and the time at which the payment was
+// recorded. The printed logbook uses it to total the fees collected. Both results are zero if no payment was recorded
+// or the case was voided. c.History must be loaded.
 func (c *Case) Payment() (amount int64, at time.Time) {
 	for _, e := range c.History.Entries {
-		// An amount that was copied from a related case was paid there, and correcting one does not move its day.
+		// Ignore an amount that was copied from a related case, because it was paid there. A correction sets the time
+		// only if it is the first record of the payment.
 		isInherited := e.Actor == journal.Parent || e.Child.ID != "" || e.OpensSuccessor()
 		isRecord := !e.Kind.IsCorrection() || (e.Kind == journal.Corrected && at.IsZero())
 		for _, fieldValue := range e.Data {
@@ -47,7 +51,8 @@ func (c *Case) Payment() (amount int64, at time.Time) {
 	return paid.Int, at
 }
 
-// Money writes an amount, which carries no currency. In Viet Nam it is the đồng; elsewhere the number stands alone.
+// Money formats an amount of money, given in decimal digits, for display. Amounts are stored without a currency. Money
+// adds "VND" if the district is in Viet Nam, and otherwise shows only the number.
 func (d *District) Money(digits string) string {
 	if d.Calendar().Zone().IsVietnam() {
 		return d.tr("%s VND", i18n.Number(digits))

@@ -17,7 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// form describes the inputs of an option, in the order of needs. Those that needs does not list come last.
+// form builds the input form for an action (option) that a user can perform on the case, with titles and help texts.
+// The needs parameter only sets the order of the fields. Fields that it does not list come last.
 func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	position := func(field decider.Field) int {
 		return indexOrLen(needs, func(need procedure.Need) bool { return need.Name == field.Key() })
@@ -28,7 +29,7 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	form := view.Form{}
 	for i := range fields {
 		field := c.formField(&fields[i])
-		// Move is nil for a built-in command, whose reason is no part of a refusal.
+		// Transition is nil for a built-in command, whose reason is never part of a refusal.
 		if field.Name == procedure.NeedReason && option.Transition != nil {
 			field.Help = cmp.Or(c.refusalReasonHelp(option.Transition), c.noticeReasonHelp(option.Transition))
 		}
@@ -46,8 +47,9 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 			field.Help = c.tr("You can ask once more, but only for documents that the applicant has just sent online.")
 		}
 
-		// EventHandBack and a repeated request are about documents that the case already has, so they cannot name new
-		// ones.
+		// NeedLacks is the field for choosing the documents to request from the applicant. requestFields lets the
+		// officer also describe other documents in free text. Skip that when rejecting a wrong document (EventHandBack)
+		// or repeating a request, because both concern documents that the case already has.
 		if field.Name == procedure.NeedLacks && option.Event != journal.EventHandBack && !option.IsRepeat {
 			form = append(form, c.requestFields(field)...)
 		} else {
@@ -58,7 +60,8 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 	return form
 }
 
-// requireAddressForPost marks the optional address of a form that can choose the post, if the case surely lacks one.
+// requireAddressForPost marks a form's optional address field as required for delivery by post, so that the result can
+// be sent. It does so only if the form offers a choice of delivery, and the case is known to have no address yet.
 func (c *Case) requireAddressForPost(form view.Form) {
 	address := form.Field(procedure.Address)
 	isOptional := address != nil && !address.Required && !address.IsConditional
@@ -67,10 +70,13 @@ func (c *Case) requireAddressForPost(form view.Form) {
 	}
 }
 
-// requestFields returns the fields in which documents are requested: lacks for the known ones, and a list that names
-// others in free text. If there is no known document to choose, that list takes the place of lacks.
+// requestFields returns the form fields that an officer uses to ask the applicant for missing documents.
+//
+// The argument is a field for choosing among the documents that the procedure declares. requestFields adds a second
+// field for describing other documents in free text, except in the form for opening a case with documents missing. If
+// there are no documents to choose from, the free-text field replaces the first.
 func (c *Case) requestFields(lacks view.FormField) []view.FormField {
-	// An officer's opening may name what the application lacks, but only among the declared documents.
+	// When opening a case, an officer may mark only declared documents as missing.
 	if !c.File.Started() && decider.MayOpenIncomplete(c.Machine) {
 		return []view.FormField{lacks}
 	}
@@ -92,7 +98,8 @@ func (c *Case) requestFields(lacks view.FormField) []view.FormField {
 	return []view.FormField{items}
 }
 
-// formField describes one input of an option's form.
+// formField converts one input that an action asks for into a form field for display, with its type, choices, limits
+// and help text.
 func (c *Case) formField(asked *decider.Field) view.FormField {
 	field := view.FormField{
 		Name:          asked.Key(),
@@ -110,7 +117,8 @@ func (c *Case) formField(asked *decider.Field) view.FormField {
 		field.Choices = append(field.Choices, view.Choice{Value: choice.Value, Title: title})
 	}
 
-	// asked.Type is set only for a value. A field that is not listed here, such as the next unit, stays a string.
+	// asked.Type is set only for a data value. Any input that is not listed here, such as the next unit, stays a
+	// string.
 	switch {
 	case asked.Type != "":
 		c.describeValue(&field, asked.Declared)
@@ -128,7 +136,8 @@ func (c *Case) formField(asked *decider.Field) view.FormField {
 		field.Type = view.TypeInteger
 	}
 
-	// Whoever records a payment must see what is owed. The form of an opening has no state yet, and so no fee to pay.
+	// Show the amount owed to whoever records a payment. A case that is not yet opened has no state, and so no fee to
+	// pay.
 	if field.Name == procedure.FeePaid && c.File.Started() {
 		if fee, written := c.FeeToPay(); fee != nil {
 			field.Help = strings.TrimSpace(c.tr("The fee due is %s.", written) + " " + field.Help)
@@ -137,7 +146,8 @@ func (c *Case) formField(asked *decider.Field) view.FormField {
 		}
 	}
 
-	// An empty text counts as absent, so a validator must refuse it too. A list of choices excludes it already.
+	// The engine treats an empty text as missing, so make validators reject it too. A list of choices already excludes
+	// it.
 	isFreeText := field.IsLong || (asked.Type == procedure.String && len(field.Choices) == 0)
 	if isFreeText && field.Required {
 		field.MinLength = max(field.MinLength, 1)
@@ -145,8 +155,8 @@ func (c *Case) formField(asked *decider.Field) view.FormField {
 	return field
 }
 
-// choiceTitle returns the title of a choice, or "". Package casefile knows neither the names of officers nor private
-// values, so some titles are completed here.
+// choiceTitle returns the label for one choice in a form's selection field, or "" if it has none. Package decider,
+// which lists the choices, has neither officers' names nor personal data, so choiceTitle fills those in.
 func (c *Case) choiceTitle(asked *decider.Field, choice decider.Choice) string {
 	title := choice.Title.In(c.Lang)
 
@@ -154,8 +164,8 @@ func (c *Case) choiceTitle(asked *decider.Field, choice decider.Choice) string {
 	case casefile.OfficerName:
 		return cmp.Or(c.NameAt(choice.Value, c.present()), title)
 	case casefile.AnswerName:
-		// The choice is the number of an answer's entry, as package casefile has formatted it, so it parses. Its
-		// author cannot be named if the case was read without that entry.
+		// The choice is an explanation that an officer gave, identified by its entry's sequence number. Add the
+		// officer's name if that entry is loaded. The number always parses, because package decider formatted it.
 		if seq, _ := strconv.Atoi(choice.Value); seq <= len(c.Entries) {
 			return c.actor(&c.Entries[seq-1]) + ", " + title
 		}
@@ -167,7 +177,8 @@ func (c *Case) choiceTitle(asked *decider.Field, choice decider.Choice) string {
 	return title
 }
 
-// describeValue gives the field of a value its type, help and limits. declared is nil for a value of the engine's own.
+// describeValue sets the JSON type, help text and limits of a form field, based on field.ValueType. The declared
+// parameter is the procedure's declaration of the field, or nil for a value that the engine itself asks for.
 func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
 	if declared != nil {
 		field.Help = declared.Help.In(c.Lang)
@@ -192,7 +203,7 @@ func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
 		field.Pattern = "^[0-9]{12}$"
 	}
 
-	// The limits of a declared text are its length and its pattern. Those of any other value are Min and Max, if set.
+	// A declared text is limited by length and pattern. Any other value is limited by Min and Max, if they are set.
 	if field.ValueType == procedure.String && declared != nil {
 		field.MinLength, field.MaxLength = declared.Length()
 		field.Pattern = declared.AnchoredPattern()
@@ -202,8 +213,8 @@ func (c *Case) describeValue(field *view.FormField, declared *procedure.Field) {
 	}
 }
 
-// currency returns the unit of an amount of money. Money has no currency of its own, so there is one only in Viet Nam,
-// and not if the title already names it.
+// currency returns the unit to show beside a form field for money, given the field's title. Amounts are stored without
+// a currency, so the unit is "VND" in Viet Nam and "" elsewhere. It is also "" if the title already contains "(VND)".
 func (c *Case) currency(title string) string {
 	unit := c.tr("VND")
 	if !c.Calendar().Zone().IsVietnam() || strings.Contains(title, "("+unit+")") {
@@ -212,7 +223,8 @@ func (c *Case) currency(title string) string {
 	return unit
 }
 
-// lengthSentence states the declared bounds of a text. The bound that all texts have is not worth a sentence.
+// lengthSentence returns a hint about the allowed length of a text field, such as "At most 50 characters." It returns
+// "" if the field has only the default limits that apply to every text.
 func (c *Case) lengthSentence(field *view.FormField) string {
 	hasMin := field.MinLength > 1
 	hasMax := field.MaxLength < procedure.MaxLength
@@ -230,7 +242,8 @@ func (c *Case) lengthSentence(field *view.FormField) string {
 	return ""
 }
 
-// rangeSentence states the bounds of a number, a date or a time.
+// rangeSentence returns a hint about the allowed range of a number, date or time field, such as "From 1 to 10." It
+// returns "" if there is no bound worth stating.
 func (c *Case) rangeSentence(field *view.FormField) string {
 	least := c.bound(field.Min, field.Format)
 	most := c.bound(field.Max, field.Format)
@@ -251,13 +264,14 @@ func (c *Case) rangeSentence(field *view.FormField) string {
 	return ""
 }
 
-// bound writes the bound of a field as people read it. It returns "" if there is none.
+// bound formats a form field's minimum or maximum for display, or returns "" if text is empty. The format parameter is
+// [view.DateFormat], [view.DateTimeFormat], or "" for a number.
 func (c *Case) bound(text, format string) string {
 	if text == "" {
 		return ""
 	}
 
-	// The engine has written the bound, so it parses.
+	// Parse errors are ignored, because the engine itself formatted the bound.
 	zone := c.Calendar().Zone()
 	switch format {
 	case view.DateFormat:
@@ -270,17 +284,20 @@ func (c *Case) bound(text, format string) string {
 	return i18n.Number(text).In(c.Lang)
 }
 
-// describeDocument makes a field take the files of a document. hasFileLimits is as in [decider.Field].
+// describeDocument sets up a form field for uploading a document, with the accepted file types and sizes. The field's
+// Name must be the document's name. Set hasFileLimits if the types and sizes are enforced for this user, so that the
+// field also states them in words.
 func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 	declared := c.Machine.Document(field.Name)
 	if declared != nil {
 		field.Help = declared.Help.In(c.Lang)
 	} else {
-		// An extra document is called by the words that asked for it. They are private, so package casefile lacks them.
+		// The title of an undeclared document is the text with which an officer asked for it. That text is personal
+		// data, so package decider could not supply it.
 		field.Title = c.DocumentTitle(field.Name)
 	}
 
-	// Signed is the document of the result or the refusal. The officer is told why it needs a file.
+	// Signed is the document that holds the result or the refusal. Tell the officer why it needs a file.
 	isOnline := c.Recipient != nil && c.Recipient.MayDownload && c.Recipient.ResultBy == procedure.ResultOnline
 	if field.Name == procedure.Signed && isOnline {
 		expected := c.tr("The applicant wants the result online, so attach its file.")
@@ -292,13 +309,13 @@ func (c *Case) describeDocument(field *view.FormField, hasFileLimits bool) {
 	field.Accept = mapSlice(declared.FileTypes(), procedure.FileType.MediaType)
 	field.MaxBytes = int64(declared.MaxFileSize())
 	field.IsAwaited = slices.Contains(c.File.Lacks, field.Name)
-	if hasFileLimits { // the limits bind only an applicant, so only their form states them in words
+	if hasFileLimits { // the limits apply only to applicants
 		field.Limits = c.tr("%s, up to %s each.", FileTypeNames(declared).In(c.Lang), declared.MaxFileSize().String())
 	}
 }
 
-// FileTypeNames lists the types of file that a document accepts, as in "PDF, JPEG or PNG". The document is nil for an
-// extra one.
+// FileTypeNames lists the file types that a document accepts, as in "PDF, JPEG or PNG". Pass nil for a document that
+// the procedure does not declare, to get the default types.
 func FileTypeNames(document *procedure.Document) i18n.Text {
 	names := mapSlice(document.FileTypes(), func(t procedure.FileType) string { return strings.ToUpper(string(t)) })
 	last := len(names) - 1
@@ -308,16 +325,21 @@ func FileTypeNames(document *procedure.Document) i18n.Text {
 	return i18n.T("%s or %s", strings.Join(names[:last], ", "), names[last])
 }
 
-// describeExtension states the most by which a field extends a time limit. granted is as in [decider.Field].
+// describeExtension adds hints to a form field in which an officer enters how much to extend a time limit. It states
+// the maximum, field.Max, in words.
+//
+// A form can also correct an earlier extension. The second argument is then the length of that extension, which is
+// shown too. Otherwise it is zero.
 func (c *Case) describeExtension(field *view.FormField, granted calendar.Limit) {
 	if granted != (calendar.Limit{}) {
 		field.Granted = granted.Text().In(c.Lang)
 	}
 
-	// Not every language can be typed, so a translation is followed by the form that is always understood.
+	// Officers must type the extension in a form that the parser understands, so show the untranslated text after the
+	// translation.
 	most := field.Max
 	if c.Lang.Known() != i18n.EN {
-		limit, _ := calendar.ParseLimit(most) // package casefile has written it, so it parses
+		limit, _ := calendar.ParseLimit(most) // the engine formatted it, so it always parses
 		most = limit.Text().In(c.Lang) + " (" + most + ")"
 	}
 	field.Limits = c.tr("At most %s.", most)

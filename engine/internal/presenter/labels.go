@@ -11,15 +11,18 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Labels are the titles that a procedure gives to its names.
+// Labels holds the display titles of a procedure and of its states, events and other elements. Each map is keyed by the
+// element's name in the procedure. Data has the titles of fields.
 type Labels struct {
 	Title                  i18n.Text
 	States, Events, Timers map[string]i18n.Text
 	Roles, Documents, Data map[string]i18n.Text
-	Choices                map[string]map[string]i18n.Text // by field, then by member of its enumeration
+	// Choices holds the titles of enumeration values, by field name and then by value.
+	Choices map[string]map[string]i18n.Text
 }
 
-// NewLabels returns the labels of a procedure, with those of the built-in events and fields.
+// NewLabels collects the display titles of a procedure. It also includes the titles of the built-in events and contact
+// fields.
 func NewLabels(machine *procedure.Machine) *Labels {
 	labels := &Labels{
 		Title:     machine.Title,
@@ -32,14 +35,14 @@ func NewLabels(machine *procedure.Machine) *Labels {
 		Choices:   map[string]map[string]i18n.Text{},
 	}
 
-	// An opinion that another district asks for is held in AnyRole, which no file names.
+	// An opinion that another district asks for is assigned to AnyRole, which no procedure declares.
 	if machine.IsOpinion() {
 		labels.Roles[organisation.AnyRole] = machine.Roles[0].Title
 	}
 
 	labels.Events[procedure.OpenEvent] = machine.Open.Title
 	for _, event := range journal.BuiltinEvents() {
-		if machine.Event(event) == nil { // a move that has the name of a built-in event keeps its own title
+		if machine.Event(event) == nil { // a transition with the name of a built-in event keeps its own title
 			labels.Events[event] = journal.BuiltinTitle(event)
 		}
 	}
@@ -60,8 +63,10 @@ func NewLabels(machine *procedure.Machine) *Labels {
 	return labels
 }
 
-// Or returns the labels together with the states, events and roles that only an earlier version has.
-// A case cannot migrate to a version that lacks its timers, values or documents.
+// Or returns a copy of l in which missing titles of states, events and roles are filled in from an earlier version of
+// the procedure. The old journal entries of a migrated case may use names that the current version no longer has.
+//
+// Timers, fields and documents need no such fallback, because a migration must keep all those that the case uses.
 func (l *Labels) Or(earlier *Labels) *Labels {
 	merge := func(own, other map[string]i18n.Text) map[string]i18n.Text {
 		all := maps.Clone(other)
@@ -84,7 +89,7 @@ func titlesByName(list []procedure.Named) map[string]i18n.Text {
 	return out
 }
 
-// title returns the title of name, or name itself if it has none.
+// title returns titles[name] in the reader's language, or name itself if there is no such title.
 func (d *District) title(titles map[string]i18n.Text, name string) string {
 	return cmp.Or(titles[name].In(d.Lang), name)
 }

@@ -8,12 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// IsLooping reports whether the cases of a group are open and in a loop.
+// IsLooping reports whether the cases in g are open and have been caught in a loop, as when two units pass a case back
+// and forth. The group comes from stored case summaries, so no journal has to be read.
 func IsLooping(g store.Group) bool {
 	return g.Outcome == "" && slices.ContainsFunc(strings.Fields(g.Found), finding.IsLoop)
 }
 
-// IsLooping reports whether the case is open and in a loop. It needs History.
+// IsLooping reports whether the case is open and has been caught in a loop, as when two units pass it back and forth.
+// c.History must be loaded.
 func (c *Case) IsLooping() bool {
 	if c.File.Ended() {
 		return false

@@ -12,13 +12,14 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Message tells the applicant in a few sentences how their case stands, and what they have to do. It is the headline
-// of every page and notification. A notification may reach a stranger, so it has no reason and no person's name.
+// Message returns a few sentences that tell the applicant the status of their case and what they have to do. It is the
+// headline of the applicant's pages and notifications. A notification may reach the wrong person, so the message never
+// includes an officer's reason or anybody's name.
 //
-// The case needs its history, its Parts and its private values; see also DescendantHasResultFile.
+// The caller must first load c.History, c.Parts, c.Private and c.DescendantHasResultFile.
 func (c *Case) Message() string {
 	sentences := []string{c.statusMessage(), c.reissueMessage()}
-	if c.History.Resolved.IsZero() { // until there is a new decision, the loss of the old one matters most
+	if c.History.Resolved.IsZero() { // until there is a new decision, the withdrawal of the old decision matters most
 		slices.Reverse(sentences)
 	}
 
@@ -26,11 +27,12 @@ func (c *Case) Message() string {
 	return strings.Join(slices.DeleteFunc(sentences, func(text string) bool { return text == "" }), " ")
 }
 
-// statusMessage says how the case stands, and what the applicant has to do or can expect next.
+// statusMessage returns the main part of [Case.Message]. It tells the applicant the status of their case, and what they
+// have to do or can expect next.
 func (c *Case) statusMessage() string {
 	progress := c.Progress()
 	switch {
-	case progress.IsVoided && c.File.IsDuplicate(): // the other case may be another person's, so it is not named
+	case progress.IsVoided && c.File.IsDuplicate(): // do not name the other case, because it may be another person's
 		return c.tr("This case was entered twice, and is cancelled. That is not a refusal: the same application is recorded under another receipt. Please ask the desk about it.")
 	case progress.IsVoided:
 		return c.tr("This case was entered in error or twice, and is cancelled. That is not a refusal of your application.")
@@ -44,15 +46,15 @@ func (c *Case) statusMessage() string {
 		return c.tr("The office has moved your case to another system, so this page is no longer updated. Please ask the desk.")
 	}
 
-	// A case can need the applicant although it is decided, as for a fee. They are then told of that wait, and not yet
-	// to collect the result.
+	// A decided case can still need something from the applicant, such as a fee. Ask for that first, instead of
+	// inviting them to collect the result.
 	isWaiting := len(c.Asking()) > 0
 	if progress.IsReady && !isWaiting {
 		return c.readyMessage()
 	}
 
 	var sentences []string
-	// Once the result is ready, the office's delay is over, and an earlier apology is not repeated.
+	// Once the result is ready, the delay is over, so do not repeat an earlier apology.
 	isApologetic := c.hasApologised() && !progress.IsReady
 	isPromiseBroken := progress.Promised != nil && progress.IsLate
 	switch {
@@ -60,7 +62,7 @@ func (c *Case) statusMessage() string {
 		sentences = append(sentences, c.waitMessage())
 	case c.File.Suspended():
 		sentences = append(sentences, c.tr("The office has suspended its work on the case."))
-	case !c.IsTakenUp(): // it was filed, but nobody at the office has acted on it yet
+	case !c.IsTakenUp(): // the application was filed, but nobody at the office has acted on it yet
 		sentences = append(sentences, c.tr("We have received your application."))
 	case !isApologetic && !isPromiseBroken: // otherwise the message begins with the apology, or with the delay
 		sentences = append(sentences, c.tr("The case is being processed."))
@@ -69,8 +71,8 @@ func (c *Case) statusMessage() string {
 		sentences = append(sentences, c.tr("We apologise for the delay."))
 	}
 
-	// Promised is nil if no running timer has a date. While the case waits for the applicant, the date depends on
-	// them, so it is given only together with an apology.
+	// Promised is nil if no running timer has a due date. While the case waits for the applicant, the date depends on
+	// them, so give it only together with an apology.
 	if progress.Promised != nil && (isApologetic || !isWaiting) {
 		sentences = append(sentences, c.promiseMessage(&progress))
 	}
@@ -81,7 +83,9 @@ func (c *Case) statusMessage() string {
 	return strings.Join(sentences, " ")
 }
 
-// isPausedForOtherOffice reports whether the case waits for another office, and none of its time limits runs.
+// isPausedForOtherOffice reports whether the applicant has no due date at present because the case is waiting for
+// another office. That is so if none of the case's overall time limits runs during the wait. It returns false for a
+// suspended case, which has its own message.
 func (c *Case) isPausedForOtherOffice() bool {
 	awaited := c.File.Awaited()
 	awaitsOffice := awaited == procedure.WaitsForAgency || awaited == procedure.WaitsForChild
@@ -89,11 +93,13 @@ func (c *Case) isPausedForOtherOffice() bool {
 	return awaitsOffice && !c.File.Suspended() && !slices.ContainsFunc(c.File.Timers, runs)
 }
 
-// endingMessage is Message for a case that has ended.
+// endingMessage returns the status text for the applicant of a case that has ended. Where relevant, it also says how to
+// get the result or the written refusal.
 func (c *Case) endingMessage() string {
 	message := c.tr("The case is closed: %s.", c.Summary().StateTitle)
 
-	// An ending that issues the result counts as its hand-over, although the applicant may not have been there.
+	// If the final entry issues the result, the result counts as handed over, although the applicant may not have been
+	// there.
 	ending := c.History.FinalEntry()
 	endsWithResult := ending != nil && slices.Contains(ending.Issued, procedure.Result)
 
@@ -112,13 +118,15 @@ func (c *Case) endingMessage() string {
 	}
 }
 
-// isRefused reports whether a refusal stands, and was not issued together with a result.
+// isRefused reports whether the application is currently refused. It returns false if the entry that issued the refusal
+// also issued a result, as when an application is granted in part.
 func (c *Case) isRefused() bool {
 	refusal := c.refusal()
 	return refusal != nil && !slices.Contains(refusal.Issued, procedure.Result)
 }
 
-// refusalMessage is Message for a case that only waits for its refusal to be handed over.
+// refusalMessage tells the applicant that their application was refused, and how they will get the written refusal. It
+// is used while the case is still open, waiting for the refusal to be handed over.
 func (c *Case) refusalMessage() string {
 	refused := c.tr("Your application has been refused.")
 	switch {
@@ -133,20 +141,21 @@ func (c *Case) refusalMessage() string {
 	}
 }
 
-// readyMessage is Message for a case that only waits for its result or its refusal to be handed over.
+// readyMessage tells the applicant that the decision is ready, and whether to download it, collect it or expect it by
+// post. It is used while the case is still open, waiting for the result or the refusal to be handed over.
 func (c *Case) readyMessage() string {
 	come := c.tr("The result is ready. Please bring your receipt to collect it from: %s.", c.collectFrom())
 	switch {
 	case c.isRefused():
 		return c.refusalMessage()
-	case c.isDeliveredOnline() && c.mayIssueMoreFiles(): // a file is there, but the desk may still add others
+	case c.isDeliveredOnline() && c.mayIssueMoreFiles(): // a file is available, but the desk may still add others
 		return c.tr("You can download what has been issued so far.") + " " +
 			c.tr("That may not be the whole answer, so please look again until the case is closed.")
 	case c.isDeliveredOnline():
 		return c.tr("The result is ready, and you can download it.")
 	case c.WantsResultOnline(): // the office has attached no file, so the applicant must come after all
 		return come + " " + c.tr("No file of the result is available.")
-	case c.LacksPostalAddress(): // nothing can be posted yet, and addressMessage asks for the address
+	case c.LacksPostalAddress(): // addressMessage asks for the missing address
 		return c.tr("The result is ready.")
 	case c.Values()[procedure.ResultBy] == procedure.ResultByPost:
 		return c.tr("The result is ready, and will be sent to you by post.")
@@ -155,8 +164,9 @@ func (c *Case) readyMessage() string {
 	}
 }
 
-// mayIssueMoreFiles reports whether a move of the present state issues a document by name, as when the desk passes on
-// what other agencies have granted or refused in the parts of a case.
+// mayIssueMoreFiles reports whether a transition from the case's current state can issue an attached document to the
+// applicant. If so, the files that the applicant can download now may not be the whole result. For example, the front
+// desk may pass on the decisions of several agencies one by one.
 func (c *Case) mayIssueMoreFiles() bool {
 	for _, transition := range c.Machine.State(c.File.State).Transitions {
 		for _, branch := range transition.Branches {
@@ -168,7 +178,8 @@ func (c *Case) mayIssueMoreFiles() bool {
 	return false
 }
 
-// addressMessage asks for the address to which the result of an open case is to be posted, if it is missing.
+// addressMessage returns a sentence that asks the applicant of an open case for their address, if they chose delivery
+// by post but gave no address. Otherwise it returns "".
 func (c *Case) addressMessage() string {
 	switch {
 	case !c.LacksPostalAddress():
@@ -180,27 +191,31 @@ func (c *Case) addressMessage() string {
 	}
 }
 
-// reissueMessage warns against a decision that the office has withdrawn, since the applicant may have downloaded it.
+// reissueMessage returns a warning for the applicant if the office has withdrawn its first decision in order to issue a
+// new one. The applicant may already have downloaded the old decision. Otherwise the result is "".
 func (c *Case) reissueMessage() string {
 	isReissue := func(e journal.Entry) bool { return c.History.Entries[e.Seq-1].Reissues }
 	return textIf(slices.ContainsFunc(journal.WithoutTakenBack(c.Entries), isReissue),
 		c.tr("The office has withdrawn the decision that it first issued, so do not use any copy of that one."))
 }
 
-// remedyMessage tells an applicant who was refused what they can do about it.
+// remedyMessage returns a sentence that tells a refused applicant that they can apply again or complain. It returns ""
+// if the application was not refused, or if the office is still working on the case.
 func (c *Case) remedyMessage() string {
 	isRefusedNow := c.isRefused() && !c.History.Resolved.IsZero()
 	return textIf(isRefusedNow, c.tr("You may apply again, or complain about the refusal; the desk will tell you how."))
 }
 
-// LacksPostalAddress reports whether the applicant of an open case has chosen the post, and has left the address empty.
+// LacksPostalAddress reports whether the case is open and its applicant has chosen to get the result by post, but has
+// given no address.
 func (c *Case) LacksPostalAddress() bool {
 	values := c.Values()
 	return !c.File.Ended() && values[procedure.ResultBy] == procedure.ResultByPost && values[procedure.Address] == ""
 }
 
-// onBehalfMessage tells the applicant of the last move that an officer made in their name, and how to object. It
-// returns "" if there is none that still matters.
+// onBehalfMessage tells the applicant about the last action that an officer recorded in their name, such as a
+// withdrawal, and how to object to it. It returns "" if there is no such action, or if the case has since ended or been
+// reopened.
 func (c *Case) onBehalfMessage() string {
 	transitions := c.History.OnBehalf()
 	if len(transitions) == 0 {
@@ -215,7 +230,8 @@ func (c *Case) onBehalfMessage() string {
 		c.Labels.Events[last.Event].In(c.Lang))
 }
 
-// waitMessage says what the applicant must do first, for the case or for one of its Parts, and by when.
+// waitMessage tells the applicant what the office is waiting for them to do, by when, and what happens otherwise. If
+// the case and its child cases need several things from the applicant, it describes the one that is due first.
 func (c *Case) waitMessage() string {
 	waiting := c.FirstWaiting()
 	lacksDocuments := len(waiting.File.Lacks) > 0
@@ -237,8 +253,10 @@ func (c *Case) waitMessage() string {
 	return strings.TrimSpace(message + " " + c.expiryMessage(waiting))
 }
 
-// expiryMessage says what happens when the time runs out in waiting, which is the case or one of its Parts. It returns
-// "" if the expiry of the step triggers no move, if a condition decides what happens, or if the move leads to no state.
+// expiryMessage tells the applicant what happens if they do not respond in time, such as "Otherwise the case will be
+// closed." The argument is the case that needs the response, which is either c or one of its descendants.
+//
+// The result is "" if that case stays in its state when the time runs out, or if what happens depends on a condition.
 func (c *Case) expiryMessage(waiting *Case) string {
 	transitions := waiting.Machine.State(waiting.File.State).Transitions
 	i := slices.IndexFunc(transitions, func(transition *procedure.Transition) bool {
@@ -252,7 +270,7 @@ func (c *Case) expiryMessage(waiting *Case) string {
 	switch {
 	case transition.When != nil, branch.When != nil, branch.To == "":
 		return ""
-	case waiting.Machine.State(branch.To).Outcome == "": // that state is not final
+	case waiting.Machine.State(branch.To).Outcome == "": // the target state is not final
 		return c.tr("After that, we will record «%s» and go on without your answer.", transition.Title)
 	case waiting.File.ID == c.File.ID:
 		return c.tr("Otherwise the case will be closed.")
@@ -261,8 +279,8 @@ func (c *Case) expiryMessage(waiting *Case) string {
 	}
 }
 
-// AwaitedBy returns the last time for the applicant to do what the case waits for, or zero if there is none. Outside
-// such a wait, the limit of the step is the office's own.
+// AwaitedBy returns the deadline by which the applicant must do what the case is waiting for. It returns the zero time
+// if the case is not waiting for the applicant, or if the wait has no deadline.
 func (c *Case) AwaitedBy() time.Time {
 	if c.File.Wait != procedure.WaitsForApplicant {
 		return time.Time{}
@@ -270,7 +288,8 @@ func (c *Case) AwaitedBy() time.Time {
 	return c.File.StepTimer.Due
 }
 
-// promiseMessage gives the promised date of a case that has one.
+// promiseMessage returns a sentence that tells the applicant when the result is due, or that it is overdue.
+// progress.Promised must not be nil.
 func (c *Case) promiseMessage(progress *Progress) string {
 	due := c.DueInWords(*progress.Promised)
 	switch {
@@ -283,25 +302,28 @@ func (c *Case) promiseMessage(progress *Progress) string {
 	}
 }
 
-// DueInWords writes a due date for the applicant.
+// DueInWords formats a due date in the long form that is used in messages to applicants.
 func (c *Case) DueInWords(due time.Time) string {
 	return timetext.LongDue(c.Calendar(), due, c.Now).In(c.Lang)
 }
 
-// hasApologised reports whether the office has issued an apology for a delay, and it still stands.
+// hasApologised reports whether the office has issued an apology for a delay, and that apology still applies. An
+// apology no longer applies if it was undone, or if the office has since withdrawn its decision in order to issue a new
+// one.
 func (c *Case) hasApologised() bool {
 	return slices.ContainsFunc(c.entriesSinceReissue(), func(e journal.Entry) bool {
 		return slices.Contains(e.Issued, procedure.Apology)
 	})
 }
 
-// WantsResultOnline reports whether the applicant has chosen to get the result online, and can: the receipt of a
-// confidential case opens no file. It needs the private values.
+// WantsResultOnline reports whether the applicant has chosen to download the result. It returns false for a
+// confidential case, because applicants cannot download the files of such a case. c.Private must be loaded.
 func (c *Case) WantsResultOnline() bool {
 	return !c.Machine.Confidential && c.Values()[procedure.ResultBy] == procedure.ResultOnline
 }
 
-// isDeliveredOnline reports whether the applicant wants the result online, and the office has attached a file for it.
+// isDeliveredOnline reports whether the applicant has chosen to download the result, and the office has attached a file
+// of its decision to this case or to a descendant case.
 func (c *Case) isDeliveredOnline() bool {
 	return c.WantsResultOnline() && (c.HasResultFile() || c.DescendantHasResultFile)
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Notice returns the warning for the sender of the command that made an entry, or nil.
+// Notice returns a warning to show to the user whose command has just created entry e, or nil if there is none. For
+// example, it warns that a requested correction has no effect until a unit head confirms it.
 func (c *Case) Notice(e *journal.Entry) *string {
 	switch e.Kind {
 	case journal.CorrectionRequested:
@@ -23,8 +24,11 @@ func (c *Case) Notice(e *journal.Entry) *string {
 	return nil
 }
 
-// ErasureNotice says which other copies of the data an erasure reaches, and which remain. districts are the titles of
-// those in which another case of the application has a copy.
+// ErasureNotice returns the warning to show after a case's personal data has been erased. It says which other copies of
+// the data are erased too, and which remain, such as those in backups.
+//
+// A transferred or replaced case leaves copies in other cases. The argument lists the titles of the districts that hold
+// such copies.
 func (c *Case) ErasureNotice(districts []string) string {
 	var text string
 	if c.File.Parent.Case != "" {
@@ -42,8 +46,9 @@ func (c *Case) ErasureNotice(districts []string) string {
 	return text + c.tr("Earlier backups still contain this data; delete or replace them too")
 }
 
-// openingNotice warns that the time limits of a new case do not count from its opening, as in a backlog, or else
-// that its procedure version has expired. It returns nil if there is nothing to warn of.
+// openingNotice returns a warning for the officer who has just opened the case, or nil if there is none. For example,
+// it warns that the time limits count from before the opening, because the case replaces a voided case or began on
+// paper. It can also warn that the procedure version has expired.
 func (c *Case) openingNotice() *string {
 	zone := c.Calendar().Zone()
 	if pending := c.File.Pending; pending != nil {
@@ -69,7 +74,11 @@ func (c *Case) openingNotice() *string {
 	return notice
 }
 
-// withReceiptNotice adds to the notice of a replacement's opening, which may be nil, which receipt leads to the case.
+// withReceiptNotice extends the warning that is shown after opening a case, if the application already had a case that
+// was cancelled. The added text says whether the applicant can still use the old receipt. It also warns if the old time
+// limits do not carry over.
+//
+// For any other case, it returns its argument unchanged. A nil notice means that there is no warning yet.
 func (c *Case) withReceiptNotice(notice *string) *string {
 	if c.File.Predecessor.Outcome != procedure.Cancelled {
 		return notice
@@ -83,7 +92,11 @@ func (c *Case) withReceiptNotice(notice *string) *string {
 	return extendNotice(notice, c.tr("Give the applicant the new receipt: the earlier receipt cannot be used to look up this case"))
 }
 
-// WithCalendarNotice adds to a notice, which may be nil, that a limit ends after the calendar does.
+// WithCalendarNotice adds a sentence to the warning that is shown after a command, if the district's working calendar
+// is too short for one of the case's time limits. Such a limit has no due date until an administrator loads a longer
+// calendar.
+//
+// Otherwise it returns its argument unchanged. A nil notice means that there is no warning yet.
 func (c *Case) WithCalendarNotice(notice *string) *string {
 	if len(c.File.BeyondCalendar()) == 0 {
 		return notice
@@ -94,7 +107,12 @@ func (c *Case) WithCalendarNotice(notice *string) *string {
 	return extendNotice(notice, text)
 }
 
-// WithVoidedNotice adds to the notice of a replay, which may be nil, that the case has been voided since.
+// WithVoidedNotice adds a sentence to the warning for a retried command, saying that the case has since been voided
+// (cancelled). The response to a retry shows the case as the first attempt left it, so the user would not otherwise
+// know. A nil notice means that there is no warning yet.
+//
+// Set isFollowed if a later case is already linked to the voided case. Otherwise the sentence also explains how to
+// enter the case again.
 func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
 	if isFollowed {
 		return extendNotice(notice, c.tr("This case has since been voided, and another case follows it"))
@@ -105,7 +123,7 @@ func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
 	return extendNotice(notice, text.In(c.Lang))
 }
 
-// extendNotice returns a notice, which may be nil, with one more sentence.
+// extendNotice returns notice with sentence appended, or only sentence if notice is nil. It does not modify *notice.
 func extendNotice(notice *string, sentence string) *string {
 	if notice == nil {
 		return &sentence

@@ -10,8 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// office describes the other office at which the case is, or returns nil. request is the open request
-// to that office, or nil.
+// office converts an outside office that is doing a step of the case into its API form. It returns nil for the zero
+// Office. If a child case was sent to the office for that work, pass it as request so that the result links to it.
+// Otherwise pass nil.
 func (c *Case) office(at journal.Office, request *casefile.Child) *view.Office {
 	if at.IsZero() {
 		return nil
@@ -31,7 +32,8 @@ func (c *Case) office(at journal.Office, request *casefile.Child) *view.Office {
 	return doc
 }
 
-// stepsRequestOf returns the request of steps that an entry makes, or nil.
+// stepsRequestOf returns the child case that entry opened so that another office can do some of this case's steps. It
+// returns nil if the entry opened no such case.
 func (c *Case) stepsRequestOf(entry *journal.Entry) *casefile.Child {
 	for i := range entry.ChildRequests {
 		if made := &entry.ChildRequests[i]; made.IsSteps {
@@ -41,15 +43,18 @@ func (c *Case) stepsRequestOf(entry *journal.Entry) *casefile.Child {
 	return nil
 }
 
-// isAnswerTaken reports whether an entry records the end of a request of steps, and the case has then made the move
-// that the office chose.
+// isAnswerTaken reports whether a journal entry records another office's answer, and the case has since acted on that
+// answer.
+//
+// A case can ask another office to do some of its steps. One entry records the office's answer, and a later entry makes
+// the transition that the office chose. Both have the same reason and documents, which should be shown only once.
 func (c *Case) isAnswerTaken(entry *journal.Entry) bool {
 	if !entry.Child.IsSteps {
 		return false
 	}
 
 	for i := range c.Entries {
-		// The office may correct its answer while a suspended case has yet to make the move.
+		// Skip corrections: the office may correct its answer while a suspended case has yet to make the transition.
 		next := &c.Entries[i]
 		if next.Seq > entry.Seq && next.Child.ID == entry.Child.ID && next.Kind != journal.Corrected {
 			return next.Kind == journal.Moved
@@ -58,9 +63,10 @@ func (c *Case) isAnswerTaken(entry *journal.Entry) bool {
 	return false
 }
 
-// forOfficeClause says that the desk has recorded the move of an entry for another office, or returns "".
+// forOfficeClause returns a phrase such as "recorded by the desk for Tax office" if an officer entered this transition
+// on behalf of an outside office. Otherwise, or if c.History is not loaded, it returns "".
 func (c *Case) forOfficeClause(entry *journal.Entry) string {
-	if c.History == nil { // as in the answer to a command; the entry alone does not show where the case was
+	if c.History == nil { // as in the response to a command; the entry alone does not show where the case was
 		return ""
 	}
 
@@ -72,7 +78,8 @@ func (c *Case) forOfficeClause(entry *journal.Entry) string {
 	return ""
 }
 
-// PartyTitleAt is [District.UnitTitleAt] for a party of the case, which may be another office.
+// PartyTitleAt returns the title of a unit or an outside office that had the case. For a unit, it is the title at the
+// given time, as in [District.UnitTitleAt].
 func (c *Case) PartyTitleAt(id string, at time.Time) string {
 	if office, isOffice := journal.ParseOffice(id); isOffice {
 		return c.officeLabel(office, c.Machine, c.History)
@@ -80,12 +87,15 @@ func (c *Case) PartyTitleAt(id string, at time.Time) string {
 	return c.UnitTitleAt(id, at)
 }
 
-// officeLabel names an office of the procedure m in a sentence. The title of a field, such as "Ward where the land
-// lies", does not say which district is meant, so that district's title is used if a request in h shows it. h may be
-// nil.
+// officeLabel returns the display name of an outside office that does a step of procedure m.
+//
+// If the procedure names a role or an agency, the result is its title. A procedure can instead let a field choose the
+// office, such as "Ward where the land lies". officeLabel then returns the chosen district's title, which it looks up
+// in the case's history. If h is nil or lacks that title, the result is the field's title followed by the district's
+// ID.
 func (d *District) officeLabel(office journal.Office, m *procedure.Machine, h *history.History) string {
 	title := office.Title(m).In(d.Lang)
-	// The title of a role or of an agency names the office by itself. District is "" if the field names no district.
+	// The title of a role or an agency is enough to identify the office. District is "" if the field names no district.
 	isAtField := m.Role(office.Name) == nil && m.Field(office.Name) != nil
 	if !isAtField || office.District == "" {
 		return title
@@ -94,7 +104,7 @@ func (d *District) officeLabel(office journal.Office, m *procedure.Machine, h *h
 		return d.tr("%s (%s)", title, office.District)
 	}
 
-	// A request has no history if it cannot be read or was not opened. The district's id is then shown.
+	// The child case has no History if it could not be read or was never opened.
 	for _, child := range h.Case.Children {
 		request := h.Relatives[child.ID].History
 		if child.District == office.District && request != nil {

@@ -13,36 +13,38 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Options describes what can be done to the case, in the order of the procedure's file. Moves
-// that lead onward come first, and built-in events last.
+// Options prepares the actions that a user can perform on the case for display, each with its input form.
+//
+// It also sorts them. Transitions that advance the case come first, then the other transitions, and then built-in
+// commands. Within each group, transitions keep the order of the procedure's file.
 func (c *Case) Options(options []decider.Option) []view.Option {
 	transitions := c.Definition.Everywhere
 	states := c.Definition.States
-	// A case that is not opened yet is in no state, and so has no moves of a state.
+	// A case that is not yet opened has no state.
 	if i := slices.IndexFunc(states, func(s procedure.StateDef) bool { return s.Name == c.File.State }); i >= 0 {
 		transitions = slices.Concat(states[i].Transitions, transitions)
 	}
-	transitionIndex := func(event string) int { // len(moves) for an event that is none of these moves
+	transitionIndex := func(event string) int { // returns len(transitions) if event is not among them
 		return indexOrLen(transitions, func(transition procedure.TransitionDef) bool { return transition.Event == event })
 	}
 
 	docs := mapSlice(options, func(option decider.Option) view.Option {
 		i := transitionIndex(option.Event)
-		var needs []procedure.Need // they only give the order of the form's fields
+		var needs []procedure.Need // used only to order the form's fields
 		switch {
 		case i < len(transitions):
 			needs = withBranchNeeds(transitions[i].Needs, &transitions[i])
 		case option.Event == procedure.OpenEvent:
 			needs = c.openingNeeds()
 		case option.Event == journal.EventCorrect:
-			// A correction has the fields in the order of the opening, but its reason comes after them.
+			// A correction orders its fields like the application form, but with the reason last.
 			isReason := func(need procedure.Need) bool { return need.Name == procedure.NeedReason }
 			needs = slices.DeleteFunc(slices.Clone(c.openingNeeds()), isReason)
 		}
 
 		doc := c.option(&option, needs)
-		// A step whose first move issues a refusal is taken to carry out what was proposed before it, so that form
-		// starts with the proposed reason, if any. Any other move that refuses is left to give a reason of its own.
+		// If the first transition of a step issues a refusal, an earlier step has presumably proposed that refusal. So
+		// prefill the form with the proposed reason. Any other refusal needs a reason of its own.
 		if option.Transition != nil && i == 0 && issuesRefusal(option.Transition) {
 			doc.Reason = c.proposedReason(c.Entries)
 		}
@@ -59,8 +61,8 @@ func (c *Case) Options(options []decider.Option) []view.Option {
 	return docs
 }
 
-// openingNeeds returns the inputs of the opening in the order of its form. The contact fields
-// follow the applicant's name.
+// openingNeeds returns the fields and documents that are asked for when a case is opened, in the order of the
+// application form. The built-in contact fields, such as the phone number, come right after the applicant's name.
 func (c *Case) openingNeeds() []procedure.Need {
 	needs, name := c.Definition.Open.Needs, c.ApplicantField()
 	if i := slices.IndexFunc(needs, func(need procedure.Need) bool { return need.Name == name }); i >= 0 {
@@ -76,7 +78,8 @@ func withBranchNeeds(needs []procedure.Need, trans *procedure.TransitionDef) []p
 	return needs
 }
 
-// option describes one option, with the fields of its form in the order of needs.
+// option prepares one action on the case for display. The result has the action's input form and, if the action is not
+// possible, the reason. The form's fields are sorted in the order of the second argument.
 func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 	doc := view.Option{
 		Event:    o.Event,
@@ -94,29 +97,33 @@ func (c *Case) option(o *decider.Option, needs []procedure.Need) view.Option {
 		doc.Refusal = new(Refusal(o.Refusal, c.Lang))
 		doc.Refusal.Machine = c.Machine
 	}
-	if o.Preview != nil { // only a correction, or the answer to a request for one, has a preview
+	if o.Preview != nil { // only a correction, or the decision on a requested correction, has a preview
 		doc.Preview = c.preview(o)
 	}
-	if o.Transition != nil { // a built-in event has no move
+	if o.Transition != nil { // nil for a built-in command
 		c.classify(&doc, o.Transition)
 	}
-	// The officers and rulings to choose from are found in History. Without it, the form does not get them.
+	// The form's lists of officers and rulings are built from History, so omit them if History is not loaded.
 	if decider.IsRuling(c.Machine, c.File, o.Event) && c.History != nil {
 		c.addRulingChoices(&doc)
 	}
 	return doc
 }
 
-// classify says in doc what kind of move an option is: whether it leads onward, apologises or asks for documents
-// again, and in which states it would end the case without a result.
+// classify sets the fields of doc that tell pages how to present a transition:
+//
+//   - Onward, if it can advance the case;
+//   - IsApology, if it issues an apology for a delay;
+//   - AskedBefore, if it asks for missing documents and an earlier entry already did;
+//   - Ends, if it is certain to end the case without a result.
 func (c *Case) classify(doc *view.Option, transition *procedure.Transition) {
 	needs := func(name string) bool {
 		return slices.ContainsFunc(transition.Needs, func(need procedure.Need) bool { return need.Name == name })
 	}
 	doc.IsApology = slices.Contains(transition.Issues, procedure.Apology)
 
-	// The national portal counts a second request for documents as late, so the form warns of an earlier one. A case
-	// that is described without its History gets no such warning.
+	// The national portal counts a case as late after a second request for documents, so let the form warn that there
+	// was an earlier request.
 	if needs(procedure.NeedLacks) && c.History != nil {
 		asksForDocuments := func(e history.Entry) bool { return len(e.Lacks) > 0 }
 		if i := slices.IndexFunc(c.History.Entries, asksForDocuments); i >= 0 {
@@ -124,10 +131,10 @@ func (c *Case) classify(doc *view.Option, transition *procedure.Transition) {
 		}
 	}
 
-	canSucceed := false // a branch leaves the case open or gives it a result
+	canSucceed := false // whether some branch leaves the case open or gives it a result
 	for i := range transition.Branches {
 		branch := &transition.Branches[i]
-		// This branch refuses the command, so it leads nowhere.
+		// This branch rejects the command, so it leads to no state.
 		if !branch.Refuse.IsZero() {
 			continue
 		}
@@ -141,15 +148,15 @@ func (c *Case) classify(doc *view.Option, transition *procedure.Transition) {
 		doc.Onward = doc.Onward || c.Machine.IsOnward(c.Machine.State(c.File.State), transition, branch)
 	}
 
-	// Ends makes the pages warn before the move. That is only for a move that is certain to end the case without a
-	// result. A move that records who collected the decision needs no warning, because the decision was made before.
+	// Pages warn the user if Ends is set, so keep it only if the transition is certain to end the case without a
+	// result. Recording who collected the decision needs no warning either, because the decision was made earlier.
 	handsOver := needs(procedure.CollectedBy)
 	if canSucceed || handsOver {
 		doc.Ends = nil
 	}
 }
 
-// issuesRefusal reports whether a move, or one of its branches, issues a refusal.
+// issuesRefusal reports whether a transition, or any of its branches, issues a written refusal to the applicant.
 func issuesRefusal(transition *procedure.Transition) bool {
 	if slices.Contains(transition.Issues, procedure.Refusal) {
 		return true
@@ -159,11 +166,12 @@ func issuesRefusal(transition *procedure.Transition) bool {
 	})
 }
 
-// actorTitle returns the title for an element of Option.By.
+// actorTitle returns the display text for one element of option.By, which lists who may perform an action on the case.
+// Examples are the title of a role and "the applicant".
 func (c *Case) actorTitle(option *decider.Option, by string) string {
 	switch role := c.Machine.Role(by); {
-	// By lists roles only for a move or a resumption. For any other built-in command it names one of the actors below,
-	// even if the procedure has a role of the same name, such as "head".
+	// By lists roles only for a transition or for resuming a suspended case. For any other built-in command it names
+	// one of the actors below, even if the procedure has a role of the same name, such as "head".
 	case role != nil && (option.Transition != nil || option.Event == journal.EventResume):
 		return role.Title.In(c.Lang)
 	case by == procedure.ByApplicant:
@@ -186,15 +194,16 @@ func (c *Case) actorTitle(option *decider.Option, by string) string {
 		return c.tr("the head of a unit that held the case, or a higher head")
 	case by == decider.ByHead:
 		return c.tr("the head of the assigned unit")
-	// What remains is the holder. Once the case is locked to an officer, their colleagues cannot work on it, and a
-	// release is about the officer who has the case, so these name the officer and not the unit.
+	// The only remaining value means the assignee. Name the officer instead of the unit if the case is locked to that
+	// officer, because colleagues cannot work on it. Do the same for a release, which concerns that officer.
 	case c.File.Assignee.IsLocked(), option.Event == journal.EventRelease:
 		return c.tr("the assignee: ") + c.officer(c.File.Assignee.Officer)
 	}
 	return c.tr("the assigned unit")
 }
 
-// Refusal describes why a command is not possible.
+// Refusal converts the reason why a command is not allowed into the form that API responses use, with its message in
+// the given language.
 func Refusal(refusal *casefile.Refusal, lang i18n.Lang) view.RefusalDetail {
 	doc := view.RefusalDetail{
 		Code:    refusal.Code,
@@ -204,16 +213,16 @@ func Refusal(refusal *casefile.Refusal, lang i18n.Lang) view.RefusalDetail {
 		Allowed: refusal.Allowed,
 	}
 
-	// The document has each argument that its code declares, even if the refusal has not set it.
+	// Include every argument that the refusal's code declares, even if this refusal has not set it.
 	for _, key := range casefile.RefusalArgs[refusal.Code] {
 		value := refusal.Args[key]
 		switch {
 		case key == "text" && refusal.Args["condition"] == "":
-			// The procedure has worded the refusal itself, in a branch that refuses or in its loop policy. A false
-			// guard has a condition instead, and its reason is the engine's wording.
+			// The procedure supplied the message itself, in a branch that refuses or in its loop policy. A false guard
+			// has a "condition" argument instead, and the engine supplies its message.
 			value = doc.Reason
 		case key == "problem" && value == "":
-			value = "invalid" // package casefile names only the other problems, such as "missing"
+			value = "invalid" // the decider names only the other problems, such as "missing"
 		}
 		doc.Args[key] = value
 	}

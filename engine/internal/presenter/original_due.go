@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// originalDueTexts describe a first promise that was never postponed. The other statuses need a postponement.
+// originalDueTexts holds the sentences that say whether the office met the first due date that it gave the applicant.
+// They are used only if that date was never postponed, so statuses that imply a postponement have no sentence.
 var originalDueTexts = map[casefile.OriginalDueStatus]i18n.Text{
 	casefile.OriginalDueLate:    i18n.T("The legal due date was missed too."),
 	casefile.OriginalDuePending: i18n.T("The case has not missed that date so far."),
@@ -27,7 +28,9 @@ var attesterTexts = map[journal.Attester]i18n.Text{
 	journal.AttestedByOffice:        i18n.T("recorded by the office alone"),
 }
 
-// originalDue describes the first promise. It is nil if the case has none or has passed it on. It needs History.
+// originalDue describes the earliest due date that the applicant was given, whether it was met, and each time it was
+// postponed. It returns nil if the case has no such date, or if responsibility for the date passed to another district
+// in a transfer. c.History must be loaded.
 func (c *Case) originalDue() *view.OriginalDue {
 	promise := c.History.OriginalDue()
 	if promise == nil || promise.Status == "" {
@@ -52,7 +55,8 @@ func (c *Case) originalDue() *view.OriginalDue {
 	return doc
 }
 
-// fateOfPromise says in one sentence why the first due date no longer applies or, if it does, whether it was met.
+// fateOfPromise returns one sentence about the first due date that the applicant was given. If the date was postponed
+// or the case ended without a decision, the sentence says so and why. Otherwise it says whether the date was met.
 func (c *Case) fateOfPromise(promise *history.OriginalDue) i18n.Text {
 	var reasons []i18n.Text
 	for _, delay := range promise.Postponements {
@@ -60,7 +64,8 @@ func (c *Case) fateOfPromise(promise *history.OriginalDue) i18n.Text {
 			if reason := c.postponementOf(delay).reason; !slices.Contains(reasons, reason) {
 				reasons = append(reasons, reason)
 			}
-		} else if promise.Status != casefile.OriginalDueLate { // the date may still lie ahead, and a successor meet it
+		} else if promise.Status != casefile.OriginalDueLate {
+			// IsAll means that the case ended without a decision. Say so, unless it had already missed its due date.
 			return i18n.T("This case has ended without a result or a refusal (%s).", attesterTexts[delay.AttestedBy])
 		}
 	}
@@ -76,7 +81,11 @@ func (c *Case) fateOfPromise(promise *history.OriginalDue) i18n.Text {
 	return i18n.T("It was postponed because %s.", because)
 }
 
-// describePostponement returns the line for a deduction in the list of postponements, or "" for an ending.
+// describePostponement returns a line for display that says when and why the case's due date was postponed, by how
+// much, and who can confirm the cause.
+//
+// A case that ends without a decision also gets a Postponement, with IsAll set. No date was moved then, so the result
+// is "".
 func (c *Case) describePostponement(delay history.Postponement) string {
 	if delay.IsAll {
 		return ""
@@ -94,14 +103,15 @@ func (c *Case) describePostponement(delay history.Postponement) string {
 	return c.tr("%s, %s: due date postponed by %s of working time, %s.", at, cause.title, amount, attester)
 }
 
-// postponement is the event that moved a legal date.
+// postponement describes, for display, the event that postponed a case's legal due date.
 type postponement struct {
-	at     time.Time // zero if it is known only to have happened in an earlier case
-	title  i18n.Text // labels the event in a list
-	reason i18n.Text // a clause that follows "because"
+	at     time.Time // zero if all that is known is that it happened in an earlier case
+	title  i18n.Text // a label for the event in a list
+	reason i18n.Text // a clause to follow "because"
 }
 
-// postponementOf returns the event behind a deduction.
+// postponementOf identifies the event that caused one postponement of the case's due date, such as a wait for the
+// applicant or a transfer. It returns the event's time and display texts.
 func (c *Case) postponementOf(delay history.Postponement) postponement {
 	if delay.IsInherited {
 		return c.inheritedPostponement(delay.To)
@@ -112,8 +122,8 @@ func (c *Case) postponementOf(delay history.Postponement) postponement {
 		return postponementAfter(c.EarlierCases[len(c.EarlierCases)-1], e.At)
 	}
 
-	// A deduction with a new date belongs to the entry that ended a wait. One without belongs to the entry that began
-	// the wait.
+	// A postponement with a new due date was recorded when a wait ended, so find the wait in the state before the
+	// entry. One without a date was recorded when the wait began.
 	wait := procedure.WaitsFor(e.Wait)
 	if e.Before != nil && !delay.To.IsZero() {
 		wait = e.Before.Wait
@@ -125,8 +135,12 @@ func (c *Case) postponementOf(delay history.Postponement) postponement {
 	return postponement{at: e.At, title: title, reason: reason}
 }
 
-// inheritedPostponement returns the event by which an earlier case moved the legal date to a given one. A case inherits
-// only the dates, so the event is known only if an earlier case started with that date.
+// inheritedPostponement explains a postponement of the due date that happened before this case was opened. An
+// application has earlier cases if it was transferred or filed again. The argument is the date to which the due date
+// was postponed.
+//
+// This case's journal has the date, but not the cause. If an earlier case started with that due date, the cause is the
+// transfer or refiling that opened it. Otherwise the result has only a generic reason.
 func (c *Case) inheritedPostponement(to time.Time) postponement {
 	for i := 1; i < len(c.EarlierCases); i++ {
 		if slices.ContainsFunc(c.EarlierCases[i].FirstDues, to.Equal) {
@@ -136,7 +150,9 @@ func (c *Case) inheritedPostponement(to time.Time) postponement {
 	return postponement{reason: i18n.T("an earlier case was given more time")}
 }
 
-// postponementAfter describes the restart of a time limit in the case that followed earlier, at the given time.
+// postponementAfter describes a postponement of the due date that was caused by a transfer or by filing the application
+// again. Either opens a new case, in which the time limit starts afresh. The arguments are the case that had ended, and
+// the time at which the new case began.
 func postponementAfter(earlier ChainCase, at time.Time) postponement {
 	if earlier.Outcome == procedure.Transferred {
 		return postponement{at, i18n.T("Transfer from %s", earlier.DistrictTitle), i18n.T("the case was transferred")}
@@ -144,8 +160,11 @@ func postponementAfter(earlier ChainCase, at time.Time) postponement {
 	return postponement{at, i18n.T("New application"), i18n.T("the application was filed again")}
 }
 
-// causeOfPostponement says what an entry did to move a legal date, as the title and the reason of a postponement. wait is
-// what the case waited for in the deducted time, or "".
+// causeOfPostponement returns display texts that explain why entry e postponed the case's due date. The title is a
+// label for a list, and the reason is a clause to follow "because".
+//
+// A due date often moves because the case had to wait, for example for the applicant. The second argument says what the
+// case waited for, or is "" if there was no wait.
 func causeOfPostponement(e *history.Entry, wait procedure.WaitsFor) (title, reason i18n.Text) {
 	isSuspension := e.Kind == journal.Suspended || e.Kind == journal.Resumed
 

@@ -10,25 +10,31 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// An applicant has one case, one number and one look-up. What a descendant needs from them is shown as if their own
-// case needed it, and nothing else of the descendant is shown.
+// A case can have descendants (child cases, and their children), but the applicant sees only one case with one number.
+// If a descendant needs something from the applicant, that need is shown as if it came from the applicant's own case.
+// Nothing else about the descendant is shown.
 
-// Part is a current, open descendant of a case that needs something from the applicant. It has its history.
+// Part is a child case that needs something from the applicant, such as a missing document. It may also be a deeper
+// descendant, such as a child's child. The applicant follows only the top-level case, so that case lists its parts in
+// [Case.Parts]. A Part is always open, and its History is loaded.
 type Part struct {
 	*Case
-	// Child is the id of the case's own child that is this descendant, or leads to it.
+	// Child is the ID of the top-level case's direct child that leads to this part. It is the part's own ID if the part
+	// is a direct child.
 	Child string
 }
 
-// MayNeedApplicant reports whether an open case lacks documents, or waits for something that the applicant has not
-// supplied yet.
+// MayNeedApplicant reports whether an open case lacks documents, or is waiting for the applicant to act.
+//
+// It is a cheap first check that needs no history. If it returns true, load the history and call [Case.NeedsApplicant],
+// which excludes a result that only awaits collection.
 func MayNeedApplicant(f *casefile.Case) bool {
 	awaitsApplicant := f.Wait == procedure.WaitsForApplicant && !f.Supplied
 	return !f.Ended() && (len(f.Lacks) > 0 || awaitsApplicant)
 }
 
-// NeedsApplicant reports whether the case cannot go on without the applicant. A case that only waits to hand its
-// result over needs nothing.
+// NeedsApplicant reports whether the case cannot continue until the applicant does something, such as send documents or
+// pay. Collecting the result does not count. c.History must be loaded.
 func (c *Case) NeedsApplicant() bool {
 	if !MayNeedApplicant(c.File) {
 		return false
@@ -40,7 +46,8 @@ func (c *Case) NeedsApplicant() bool {
 	return asksBeforeHandOver(c.Machine, c.Machine.State(c.File.State))
 }
 
-// asksBeforeHandOver reports whether the applicant has to pay or answer in a state in which no office owes work.
+// asksBeforeHandOver reports whether the applicant must pay or respond before they can collect the result. It expects a
+// state in which the office has finished its work and is waiting for the applicant.
 func asksBeforeHandOver(m *procedure.Machine, state *procedure.State) bool {
 	leadsOn := func(transition *procedure.Transition) bool {
 		return isByApplicant(transition) && m.NextOpenState(transition) != nil
@@ -48,8 +55,8 @@ func asksBeforeHandOver(m *procedure.Machine, state *procedure.State) bool {
 	return state.NationalStatus.NeedsApplicant() || state.IsPayment() || slices.ContainsFunc(state.Transitions, leadsOn)
 }
 
-// FirstWaiting returns the case whose wait the applicant is shown: the first of [Case.Asking], or else the case
-// itself.
+// FirstWaiting returns the case that most urgently needs something from the applicant, such as a missing document. That
+// can be c itself or one of its descendants (child cases). If none of them needs anything, FirstWaiting returns c.
 func (c *Case) FirstWaiting() *Case {
 	if all := c.Asking(); len(all) > 0 {
 		return all[0]
@@ -57,16 +64,18 @@ func (c *Case) FirstWaiting() *Case {
 	return c
 }
 
-// addressToRoot makes a slip of a descendant, which was issued at an instant, a slip of the applicant's own case.
-// It keeps what is asked or acknowledged, and who signs for it.
+// addressToRoot rewrites a slip (printed form) of a child case so that it appears to come from c.Root, the top-level
+// case. The applicant knows only the top-level case and its number.
+//
+// The slip keeps its signer and its list of documents. The last argument is the time at which the slip was issued.
 func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 	root := c.Root
 	slip.Case = root.Number
 	slip.Procedure = root.Machine.Title.In(c.Lang)
 	slip.Desk = root.desk()
 
-	// The slip passes for one of the root, so the descendant's values are dropped even if the root's cannot be read.
-	// Its applicant and contact details stay where the root has none to show, so that the slip still has an addressee.
+	// Always drop the child's values, even if the root's cannot be read, because they would be taken for the root's.
+	// Keep the child's applicant and contact details where the root has none, so that the slip still has an addressee.
 	slip.Values = nil
 	if root.IsReadable {
 		address, phone, resultBy := root.contact()
@@ -77,15 +86,16 @@ func (c *Case) addressToRoot(slip *view.Slip, issued time.Time) {
 		slip.Values = root.entered()
 	}
 
-	// A request to supplement keeps its own due date, by which the applicant must answer. Its time of receipt is that
-	// of the application, and so the root's, whereas a receipt keeps the time of what it acknowledges.
+	// A request for documents keeps its own due date, by which the applicant must answer. It shows when the application
+	// was received, so take that time from the root. A receipt, by contrast, keeps the time of what it acknowledges.
 	if slip.Kind == view.SlipSupplement {
 		slip.Received = root.slipTime(root.History.Calendar, root.firstReceived())
 		return
 	}
 
-	// A descendant cannot change the date that the applicant was promised, so show the root's date at the time of
-	// issue. That is the date before the root's next entry or, if there is none, its current one.
+	// A child case cannot change the date that the applicant was promised, so show the root's due date at the time of
+	// issue. That is the date just before the root's next entry or, if there is no such entry, the current date of the
+	// root's timers.
 	rootThen := root.History.Case
 	for i := range root.History.Entries {
 		if e := &root.History.Entries[i]; e.At.After(issued) {

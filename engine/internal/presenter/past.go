@@ -10,16 +10,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The past keeps its names, or else loading a district file could move blame. An entry or a finding is described with
-// the names and titles of its own time, and a report with those at the end of its period.
+// Past events are shown with the names that officers and units had at the time. Otherwise, renaming somebody in a
+// district's configuration could shift the blame for those events. An entry or a finding uses the names of its own
+// time, and a report uses those at the end of its period.
 
-// NameAt returns the name that an officer had at an instant, or "" if it is unknown or was erased.
+// NameAt returns the name that an officer had at the given time, or "" if the name is unknown or was erased.
 func (d *District) NameAt(officer string, at time.Time) string {
 	if stored, ok := d.Names.Histories[officer]; ok {
 		return d.ConfigLog.NameAt(officer, stored, at)
 	}
 
-	// An officer of the district that took the case in is "district:id". That district knows their earlier names.
+	// If another district's front desk received the case, its officers appear as "district:id". Only that district has
+	// their earlier names.
 	name := d.Names.Officers[officer].Name
 	_, id, isForeign := strings.Cut(officer, ":")
 	if name != "" && isForeign && d.Receiver != nil {
@@ -28,20 +30,21 @@ func (d *District) NameAt(officer string, at time.Time) string {
 	return name
 }
 
-// OfficerAt is like [District.NameAt], but returns the officer's id in place of "".
+// OfficerAt returns the name that an officer had at the given time, or the officer's ID if the name is unknown or was
+// erased.
 func (d *District) OfficerAt(officer string, at time.Time) string {
 	return cmp.Or(d.NameAt(officer, at), officer)
 }
 
-// present returns an instant at which the whole register is in force. For a query about the past, the register ends
-// at the query's time, whereas Names has today's names.
+// present returns a time just after the last record in d.ConfigLog, for looking up current names. In a query about the
+// past, the log ends at the query's time, so the lookup gives the names of that time although d.Names has today's.
 func (d *District) present() time.Time { return d.ConfigLog.At.Add(calendar.Tick) }
 
-// officer returns the present name of an officer, or their id.
+// officer returns the current name of an officer, or the ID if the name is unknown.
 func (d *District) officer(id string) string { return d.OfficerAt(id, d.present()) }
 
-// UnitTitleAt returns the title that a unit of the lineage had at an instant. If the unit did not exist yet, it
-// returns the latest title.
+// UnitTitleAt returns the title that a unit had at the given time. The unit may belong to the district, or to a
+// district that was merged into it. If the unit did not exist yet, the result is its latest title.
 func (d *District) UnitTitleAt(id string, at time.Time) string {
 	unit := d.ConfigLog.Timeline.UnitAt(id, at)
 	for i := 0; unit == nil && i < len(d.Continued); i++ {
@@ -54,7 +57,8 @@ func (d *District) UnitTitleAt(id string, at time.Time) string {
 	return unit.Title.In(d.Lang)
 }
 
-// assigneeAt describes a holder by the names in force at an instant.
+// assigneeAt converts a case's assignee (a unit, and perhaps an officer) for display, using the names that they had at
+// the given time.
 func (d *District) assigneeAt(h journal.Assignee, at time.Time) view.Assignee {
 	return view.Assignee{
 		Unit:         h.Unit,

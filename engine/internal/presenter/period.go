@@ -6,7 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ParsePeriod returns the first and the last day of a period, or ErrInvalid.
+// ParsePeriod returns the first and last day of a reporting period, such as "2026-W50" or "2026-Q4". If the period
+// cannot be parsed, it returns ErrInvalid with a hint that lists the accepted formats.
 func ParsePeriod(p view.Period) (first, last calendar.Date, err error) {
 	first, last, ok := p.Dates()
 	if !ok {

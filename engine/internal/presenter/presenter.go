@@ -1,8 +1,11 @@
-// Package presenter turns what the engine has read into the documents of package view. It is
-// given journals, registers and procedures, and reads nothing itself. It knows no rights
-// either: it shows every personal value that it is given.
+// Package presenter converts cases and district configuration into the response types of package view, with display
+// names and texts in the reader's language. The engine's queries, commands, reports and notifications call it to build
+// their responses.
 //
-//	district := &District{Lang: i18n.EN, Register: reg, Names: names}
+// The package does no I/O of its own. The caller loads the journals, configuration logs and procedures into a [Case] or
+// a [District]. The package does not check permissions either, so it shows every personal value that it is given.
+//
+//	district := &District{Lang: i18n.EN, ConfigLog: configLog, Names: names}
 //	c := &Case{District: district, File: folded, Machine: m, Number: number, Now: now}
 //	doc := c.Summary()
 package presenter
@@ -42,7 +45,7 @@ func deref[T any](p *T) (v T) {
 // nonNil returns a copy of s that is never nil, so that it encodes as a JSON array.
 func nonNil[T any](s []T) []T { return append([]T{}, s...) }
 
-// mapSlice applies f to each element. The result is never nil.
+// mapSlice returns the results of applying f to each element of s. The result is never nil.
 func mapSlice[T, U any](s []T, f func(T) U) []U {
 	out := make([]U, len(s))
 	for i, v := range s {
@@ -56,7 +59,7 @@ func joinMapped[T any](s []T, sep string, f func(T) string) string {
 	return strings.Join(mapSlice(s, f), sep)
 }
 
-// indexOrLen is slices.IndexFunc, but returns len(s) if nothing matches.
+// indexOrLen is like [slices.IndexFunc], but returns len(s) if nothing matches.
 func indexOrLen[T any](s []T, match func(T) bool) int {
 	if i := slices.IndexFunc(s, match); i >= 0 {
 		return i
@@ -72,10 +75,11 @@ func textIf(cond bool, text string) string {
 	return ""
 }
 
-// inParentheses returns " (a; b)" for the items a and b, and "" for none.
+// inParentheses joins items with sep and returns them in parentheses after a space, as in " (a; b)". It returns "" if
+// there are no items.
 func inParentheses(items []string, sep string) string {
 	return textIf(len(items) > 0, " ("+strings.Join(items, sep)+")")
 }
 
-// titleOf returns the title of name, or name itself if it has none.
+// titleOf returns titles[name], or name itself if there is no such title.
 func titleOf(titles map[string]string, name string) string { return cmp.Or(titles[name], name) }

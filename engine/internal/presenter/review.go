@@ -8,19 +8,22 @@ import (
 	"github.com/motcua/motcua/engine/internal/history"
 )
 
-// Review is what a case adds to the findings of a period.
+// Review holds the findings (suspicious patterns, such as buck-passing) that one case contributes to the report for a
+// period.
 type Review struct {
-	// Found are the findings that arose in the period. In the current period, they include the earlier findings of
-	// an undecided case.
+	// Found lists the findings that arose in the period. If the period is the current one and the case is unresolved,
+	// Found also includes earlier findings.
 	Found []finding.Finding
-	// Open are those of Found that nobody has answered, and Unanswered counts them.
+	// Open lists the findings in Found that need an explanation and have none. Unanswered counts them by family.
 	Open       []finding.Finding
 	Unanswered map[finding.Family]int
-	// Blamed are the units that the case keeps from being praised.
+	// Blamed lists the units that passed the buck in the period. The report leaves them out when it names the units
+	// that performed well.
 	Blamed []string
 }
 
-// Review examines the case for the period between from and to, both inclusive. It needs History.
+// Review collects the case's findings (suspicious patterns, such as buck-passing) for the report on a period. The
+// period includes both of the given times. c.History must be loaded.
 func (c *Case) Review(from, to time.Time) (Review, error) {
 	row := finding.RowOf(c.History, c.Replacement, from, to)
 	var review Review
@@ -34,8 +37,9 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 	answers := finding.AnswerEntries(c.History)
 	review.Unanswered = map[finding.Family]int{}
 
-	// An undecided case still needs attention for what was found earlier, so the current period lists that too. But
-	// praise is for the period, and an earlier finding does not cost a unit its praise again.
+	// An unresolved case (IsRemaining) still needs attention, so the report on the current period also lists its
+	// earlier findings. A finding that only describes the case's route (IsRoute) names nobody, so it is listed but
+	// needs no explanation.
 	keepsEarlierFindings := isCurrentPeriod && row.IsRemaining
 	for i, f := range found {
 		aroseInPeriod := !f.At.Before(from)
@@ -47,7 +51,8 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 			}
 		}
 
-		// Praise rests on a unit's times, which passing the buck can make look good.
+		// The report praises units for speed, but passing the buck can make a unit look fast. So such a unit gets no
+		// praise for the period in which the finding arose.
 		if aroseInPeriod && f.Family == finding.BuckPassing {
 			for _, party := range f.Parties {
 				review.Blamed = append(review.Blamed, party.Unit)
@@ -57,15 +62,16 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 	return review, nil
 }
 
-// foundUntil is [Case.Found] as it was at the end of a period. As in a [finding.Survey], later rulings and
-// corrections of the calendar apply.
+// foundUntil returns the findings (suspicious patterns) that the case had at the end of a reporting period. It uses
+// hindsight, as [finding.Survey] does: later calendar corrections apply, and so do later decisions to excuse a delay.
+// It also drops findings that have since been refuted.
 func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
-	// The period is still running, or has not begun, so there is no later history to leave out.
+	// The period has not ended, so there is no later history to leave out.
 	if !end.Before(c.Now) {
 		return c.Found(), nil
 	}
-	// A case that was opened after the period has no history up to its end. It may be reviewed all the same, for
-	// example if its summary is behind.
+	// A case that was opened after the period had no findings in it. Such a case can still get here, for example if its
+	// stored summary is stale.
 	if c.File.Opened.After(end) {
 		return nil, nil
 	}
@@ -80,13 +86,13 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 	past.CorrectInHindsight(history.HindsightAfter(c.Entries, end))
 
 	found := finding.Find(c.ConfigLog, past)
-	// A voided case's replacement takes over its time, so some findings, such as that of lateness, are dropped here.
+	// A voided case's replacement takes over its time, so drop findings such as lateness from the voided case.
 	if c.Replacement != finding.NotReplaced {
 		found = finding.Replaced(found)
 	}
 
-	// A finding may have been refuted since in another way, as by a reopening. It is taken to be so if the case now has
-	// no finding of its family.
+	// A finding may since have been refuted in another way, as by a reopening. Assume so if the case now has no finding
+	// of the same family.
 	isRefuted := func(then finding.Finding) bool {
 		return !slices.ContainsFunc(c.Found(), func(now finding.Finding) bool { return now.Family == then.Family })
 	}

@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// rulingAction describes the ruling or the revocation of a Ruled entry.
+// rulingAction returns the display text for a journal entry that records or revokes a ruling. A ruling is a unit head's
+// decision to excuse a period of delay or charge it to a unit. entry.Ruling must not be nil.
 func (c *Case) rulingAction(entry *journal.Entry) string {
 	ruling := entry.Ruling
 	if ruling.Revokes != 0 {
@@ -31,7 +32,9 @@ func (c *Case) rulingAction(entry *journal.Entry) string {
 	return c.tr("Ruling: %s is excused", period)
 }
 
-// rulingsOfVoidedCase describes the rulings that apply to the account of a replacement, but are not in its journal.
+// rulingsOfVoidedCase returns a note for each ruling (a head's decision to excuse or reassign a delay) that this case
+// inherited from a voided case that it replaces. Such rulings affect this case's time breakdown, but readers cannot
+// find them in its journal.
 func (c *Case) rulingsOfVoidedCase() []string {
 	var inherited []*journal.Entry
 	for _, span := range c.Breakdown().Spans {
@@ -48,17 +51,25 @@ func (c *Case) rulingsOfVoidedCase() []string {
 	})
 }
 
-// RulingPreview says whose excess a ruling or a revocation would change. It needs History.
+// RulingPreview shows how a proposed ruling would change the overrun (time beyond a step's budget) that is charged to
+// each party. A ruling is a head's decision to excuse a delay or charge it to a unit, or to revoke such a decision.
+// c.History must be loaded.
 func (c *Case) RulingPreview(ruling *journal.Ruling) *view.Preview {
 	return c.changeOfCharges(chargesOf(c.Breakdown()), chargesOf(c.Breakdown().After(ruling)))
 }
 
-// RulingEffects says whose excess the ruling or the revocation of an entry has changed. It needs History.
+// RulingEffects lists how a recorded ruling changed the delay that is charged to each unit or officer. A ruling is a
+// head's decision to excuse a delay or charge it to a unit. The argument is the ruling's journal entry. c.History must
+// be loaded.
+//
+// For a ruling that is only proposed, use [Case.RulingPreview].
 func (c *Case) RulingEffects(entry *journal.Entry) []view.Effect {
 	return c.changeOfCharges(chargesOf(c.Breakdown().Without(entry)), chargesOf(c.Breakdown())).Effects
 }
 
-// changeOfCharges has an effect for each party whose excess differs, or one that says that none does.
+// changeOfCharges compares the delay that is charged to each party, such as an officer or a unit, before and after a
+// head's ruling. The preview has an "old → new" line for each party whose time differs, or a single line that says that
+// nothing changes.
 func (c *Case) changeOfCharges(before, after attribution.Charges) *view.Preview {
 	doc := &view.Preview{Dues: []view.MovedDue{}, Confirmers: []view.Person{}}
 	isListed := map[attribution.Party]bool{}
@@ -78,7 +89,8 @@ func (c *Case) changeOfCharges(before, after attribution.Charges) *view.Preview 
 	return doc
 }
 
-// chargesOf adds up the charges of all rows of an account.
+// chargesOf returns the total overrun (time beyond a step's budget) that is charged to each party, over all steps of a
+// case.
 func chargesOf(a *attribution.Breakdown) (all attribution.Charges) {
 	for _, row := range a.Rows {
 		for _, charge := range row.Charges {
@@ -88,7 +100,8 @@ func chargesOf(a *attribution.Breakdown) (all attribution.Charges) {
 	return all
 }
 
-// timeOf returns the time that is charged to a party.
+// timeOf returns the amount of delay that is charged to a party, such as a unit or an officer. It returns 0 if the
+// party is not in the list.
 func timeOf(charges attribution.Charges, party attribution.Party) time.Duration {
 	for _, charge := range charges {
 		if charge.Party == party {
@@ -98,8 +111,9 @@ func timeOf(charges attribution.Charges, party attribution.Party) time.Duration 
 	return 0
 }
 
-// addRulingChoices gives the form of a ruling the choices that only the history shows: the officers who have held the
-// case, and the rulings that stand.
+// addRulingChoices fills in the selection fields of the form for a ruling, which is a head's decision to excuse a delay
+// or charge it to a unit. The choices are the officers who have held the case, and the earlier rulings that are still
+// in force. c.History must be loaded.
 func (c *Case) addRulingChoices(doc *view.Option) {
 	for i := range doc.Form {
 		switch field := &doc.Form[i]; field.Name {
@@ -114,7 +128,11 @@ func (c *Case) addRulingChoices(doc *view.Option) {
 	}
 }
 
-// holdingOfficers returns the officers who have held the case for some time, in the order in which they first did.
+// holdingOfficers returns the officers who have held the case, as choices for a form, in the order in which they first
+// held it. It omits an officer who held the case for no time at all.
+//
+// A head's ruling can charge an officer's time to somebody else, so holdingOfficers reads Span.Unruled, which ignores
+// rulings.
 func (c *Case) holdingOfficers() (choices []view.Choice) {
 	isListed := map[string]bool{}
 	for _, span := range c.Breakdown().Spans {
@@ -127,7 +145,11 @@ func (c *Case) holdingOfficers() (choices []view.Choice) {
 	return choices
 }
 
-// OfferRulings says in the description of the case's own account what an officer may rule on, and may revoke.
+// OfferRulings marks the rulings that an officer may make or revoke, so that a page can offer those actions. A ruling
+// is a head's decision to excuse a delay or charge it to a unit.
+//
+// It fills in doc.Revocable, and suggests a ruling for each step on which the officer may rule. The doc parameter must
+// be this case's own time breakdown, and not that of a child case.
 func (c *Case) OfferRulings(doc *view.TimeBreakdown, officer string) {
 	own := c.Breakdown()
 	for _, seq := range doc.Rulings {
@@ -148,12 +170,16 @@ func (c *Case) OfferRulings(doc *view.TimeBreakdown, officer string) {
 	}
 }
 
-// localMinute is the layout of a time in a form.
+// localMinute is the layout of a date and time in a form field.
 const localMinute = "2006-01-02T15:04"
 
-// proposeRuling returns a ruling on a row that an author may make, or nil. It prefers the period of the whole row, as
-// far as its longest holder had the case. But other steps may lie between the visits of a row, and it may have passed
-// through units that the author is not above. It then tries single spans, the longest first.
+// proposeRuling returns suggested values for the form in which a head excuses a delay (a ruling). The suggestion is a
+// period within one step (row) of the case's time breakdown. The author is the head who would make the ruling. The
+// result is nil if the author may not rule on any part of the step.
+//
+// The first choice is the whole step, limited to the officer who held the case longest (HeldBy). That is not possible
+// if other steps lie in between, or if the author does not supervise every unit involved. The second choice is the
+// longest single interval (span) on which the author may rule.
 func proposeRuling(a *attribution.Breakdown, row *attribution.Row, author string) *journal.Ruling {
 	var proposals []journal.Ruling
 	longestFirst := func(x, y *attribution.Span) int { return cmp.Compare(y.Time, x.Time) }
@@ -163,7 +189,7 @@ func proposeRuling(a *attribution.Breakdown, row *attribution.Row, author string
 			proposals = append(proposals, journal.Ruling{From: span.From, To: span.To, HeldBy: officer})
 		}
 	}
-	if len(proposals) == 0 { // no span is the author's to rule on
+	if len(proposals) == 0 { // the author may not rule on any span
 		return nil
 	}
 
@@ -174,8 +200,8 @@ func proposeRuling(a *attribution.Breakdown, row *attribution.Row, author string
 	}
 
 	for _, ruling := range proposals {
-		// A form takes whole minutes. Both ends are rounded inwards, so that the period reaches into no other step. A
-		// very short period may vanish in that, and the next proposal is then tried.
+		// The form accepts only whole minutes. Round both ends inwards, so that the period does not reach into another
+		// step. If that leaves nothing, try the next proposal.
 		ruling.From = ruling.From.Add(time.Minute - time.Second).Truncate(time.Minute)
 		ruling.To = ruling.To.Truncate(time.Minute)
 		if ruling.From.Before(ruling.To) && a.CheckRuling(author, &ruling) == nil {
@@ -185,7 +211,8 @@ func proposeRuling(a *attribution.Breakdown, row *attribution.Row, author string
 	return nil
 }
 
-// coversOtherRow reports whether a ruling applies to working time of any row but one.
+// coversOtherRow reports whether a ruling (a decision to excuse or reassign a period of delay) would affect working
+// time outside the given row. Each row is one step of a case's time breakdown.
 func coversOtherRow(a *attribution.Breakdown, row *attribution.Row, ruling *journal.Ruling) bool {
 	isCovered := func(span *attribution.Span) bool { return span.Time > 0 && span.IsCoveredBy(ruling) }
 	return slices.ContainsFunc(a.Rows, func(other *attribution.Row) bool {
@@ -193,7 +220,11 @@ func coversOtherRow(a *attribution.Breakdown, row *attribution.Row, ruling *jour
 	})
 }
 
-// longestAssignee returns the officer who held the case for longest in a row, or "" if none held it in working time.
+// longestAssignee returns the ID of the officer who held the case for the most working time during one step (row) of
+// its time breakdown. It returns "" if no officer held the case during working time.
+//
+// A head's ruling can charge an officer's time to somebody else, so longestAssignee reads Span.Unruled, which ignores
+// rulings.
 func longestAssignee(row *attribution.Row) (longest string) {
 	held := map[string]time.Duration{}
 	for _, span := range row.Spans {

@@ -10,13 +10,15 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// LogbookSlip returns the logbook of cases without its rows, on the form in force on a date.
+// LogbookSlip returns an empty logbook, the official printed list of the cases that a district has received. It uses
+// the form that was in force on the given date. The caller adds a [Case.LogbookRow] for each case.
 func (d *District) LogbookSlip(on calendar.Date) view.Slip {
 	form, _ := d.formOf(view.SlipLogbook, on)
 	return view.Slip{SlipForm: form, DistrictTitle: d.Title()}
 }
 
-// LogbookRow returns the row of the case in the logbook.
+// LogbookRow returns the case's row in the logbook, the official printed list of the cases that a district has
+// received. c.History must be loaded.
 func (c *Case) LogbookRow() view.SlipCase {
 	cal := c.Calendar()
 	day := func(t time.Time) string { return textIf(!t.IsZero(), cal.Zone().Format(t, "{date}")) }
@@ -40,13 +42,14 @@ func (c *Case) LogbookRow() view.SlipCase {
 
 	if c.File.Ended() {
 		ending := casefile.StatusOf(c.Machine, c.File).Title.In(c.Lang)
-		// A case that was withdrawn or has lapsed has no date of a decision, so the note says when it ended.
+		// A case that was withdrawn or has lapsed has no decision date, so say in the note when it ended.
 		if row.Decided == "" {
 			ending += ", " + day(c.File.StepTimer.Stopped)
 		}
 		row.Notes = []string{ending}
 	} else if c.Ending().IsRefusal {
-		// A refusal that awaits collection leaves the case open, and its date in Decided would pass for a result's.
+		// The case stays open until the refusal is collected. Without this note, the date in Decided would look like
+		// that of a result.
 		row.Notes = []string{c.tr("Refused")}
 	}
 

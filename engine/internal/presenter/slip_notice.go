@@ -13,15 +13,19 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// issuesNotice reports whether an entry gives the applicant a notice. That of a transfer comes from the receiver, so
-// that a transfer which never arrives has none. A withdrawal has the stop notice instead.
+// issuesNotice reports whether entry e issues a general notice to the applicant, such as an invitation. A notice of
+// withdrawal does not count, because it has a printed form of its own.
+//
+// A transfer also has a notice. It is issued when the new case opens in the receiving district, so that a failed
+// transfer has none.
 func issuesNotice(e *journal.Entry) bool {
 	return e.OpensSuccessor() || (slices.Contains(e.Issued, procedure.Notice) && e.Outcome != procedure.Withdrawn)
 }
 
-// issuedNotices returns the notices that some entries of the case have issued, and that still stand.
+// issuedNotices returns the general notices, such as invitations, that the given journal entries issued to the
+// applicant. If the office has withdrawn a result or a refusal, the notice that accompanied it is omitted.
 func (c *Case) issuedNotices(entries []journal.Entry) []Paper {
-	if c.File.Voided { // nobody must follow an invitation in a case that was entered by mistake
+	if c.File.Voided { // the applicant must not act on an invitation from a case that was entered by mistake
 		return nil
 	}
 
@@ -34,7 +38,7 @@ func (c *Case) issuedNotices(entries []journal.Entry) []Paper {
 			continue
 		}
 
-		// The title has the dates, so that an applicant who opens no paper still learns when to come.
+		// Put the dates in the title, so that an applicant who does not open the notice still learns when to come.
 		notice := Paper{Seq: e.Seq, At: e.At, Slip: view.SlipNotice, Title: c.noticeTitle(e), Reason: c.noticeReason(e)}
 		dates := mapSlice(c.fields(c.enteredDates(e)), func(date view.Value) string { return date.Title + ": " + date.Value })
 		if len(dates) > 0 {
@@ -46,7 +50,9 @@ func (c *Case) issuedNotices(entries []journal.Entry) []Paper {
 	return notices
 }
 
-// hasMovedOn reports whether one of the later entries has ended the step or the suspension that an entry led to.
+// hasMovedOn reports whether the case has moved on since entry e, in which case a notice from that entry may be
+// outdated. A case moves on when it changes state, ends, or resumes after a suspension. The last argument holds the
+// journal entries that follow e.
 func (c *Case) hasMovedOn(e *journal.Entry, later []journal.Entry) bool {
 	then := c.caseAfter(int(e.Seq - 1))
 	return slices.ContainsFunc(later, func(next journal.Entry) bool {
@@ -56,7 +62,8 @@ func (c *Case) hasMovedOn(e *journal.Entry, later []journal.Entry) bool {
 	})
 }
 
-// namesComingDay reports whether a notice has a date or a time that has not passed, as an invitation does.
+// namesComingDay reports whether the notice that entry e issued mentions a date or time that has not yet passed, as an
+// invitation does. Today's date has not passed.
 func (c *Case) namesComingDay(e *journal.Entry) bool {
 	for _, text := range c.enteredDates(e) {
 		if at, err := time.Parse(time.RFC3339Nano, text); err == nil && at.After(c.Now) {
@@ -69,13 +76,15 @@ func (c *Case) namesComingDay(e *journal.Entry) bool {
 	return false
 }
 
-// makeNotice turns a slip into the notice of an entry.
+// makeNotice fills in the printed form for a general notice, such as an invitation, that entry e issued to the
+// applicant. It sets the title, the reason and any dates that the officer entered. The form shows the result's due date
+// only if the entry extended that date.
 func (c *Case) makeNotice(slip *view.Slip, e *journal.Entry) {
 	slip.Title = c.noticeTitle(e)
 	slip.Values = c.fields(c.enteredDates(e))
 	slip.Reason = c.noticeReason(e)
 
-	// On any other notice, the result's due date could pass for the day on which to come or to pay.
+	// On any other notice, the applicant could mistake the result's due date for the day on which to come or to pay.
 	extendsResult := func(change sla.Change) bool { return change.Kind == sla.Extend && change.Timer != sla.StepTimer }
 	if !slices.ContainsFunc(e.TimerChanges, extendsResult) {
 		slip.Due = ""
@@ -89,9 +98,10 @@ func (c *Case) noticeTitle(e *journal.Entry) string {
 	return c.tr("Notice: %s", c.title(c.Labels.Events, e.Event))
 }
 
-// enteredDates returns the dates and times that were entered with a notice, as corrected since, by field.
+// enteredDates returns the date and time values that were entered with e, keyed by field name, with later corrections
+// applied. They are shown on the notice that e issued to the applicant, for example as the day of an appointment.
 func (c *Case) enteredDates(e *journal.Entry) map[string]string {
-	if e.Opening != nil { // its values are those of the application
+	if e.Opening != nil { // these values belong to the application, and not to the notice
 		return nil
 	}
 
@@ -109,7 +119,10 @@ func (c *Case) enteredDates(e *journal.Entry) map[string]string {
 	return dates
 }
 
-// asCorrected returns a value of the entry seq with the corrections that it got before a move entered another.
+// asCorrected returns a field value from an earlier journal entry, with any later corrections applied. The seq
+// parameter is that entry's sequence number.
+//
+// A later step may give the field a new value. Corrections after that step concern the new value, and so are ignored.
 func (c *Case) asCorrected(fieldValue journal.FieldValue, seq int64) *journal.FieldValue {
 	for _, later := range c.History.Entries[seq:] {
 		i := slices.IndexFunc(later.Data, func(other journal.FieldValue) bool { return other.Name == fieldValue.Name })
@@ -124,8 +137,11 @@ func (c *Case) asCorrected(fieldValue journal.FieldValue, seq int64) *journal.Fi
 	return &fieldValue
 }
 
-// noticeReason returns the reason of a notice that closes the application, or that asks the applicant for something.
-// Any other reason is the office's own: that of a suspension, for example, may name a third party.
+// noticeReason returns the reason to print on the notice that entry e issued to the applicant. The officer's reason is
+// printed only if the entry closes the application or asks the applicant for something.
+//
+// Otherwise the result is "", because the reason is internal. The reason for a suspension, for example, may name a
+// third party.
 func (c *Case) noticeReason(e *journal.Entry) string {
 	at := int(e.Seq - 1)
 	after := c.caseAfter(at)
@@ -135,14 +151,18 @@ func (c *Case) noticeReason(e *journal.Entry) string {
 	return textIf(closes || asks, c.reasonForApplicant(e))
 }
 
-// stateAsksApplicant reports whether a state waits for the applicant to do more than collect the decision.
+// stateAsksApplicant reports whether the named state waits for the applicant to do something other than collect the
+// decision, such as pay or send documents.
 func stateAsksApplicant(m *procedure.Machine, name string) bool {
 	state := m.State(name)
 	return state.WaitsFor == procedure.WaitsForApplicant && (!m.Settles(name) || asksBeforeHandOver(m, state))
 }
 
-// noticeReasonHelp tells an officer whether a move's notice will show its reason; see [Case.noticeReason]. It returns
-// "" if the move issues no notice or apology, or if the case may have no applicant who reads it.
+// noticeReasonHelp returns help text for the reason field in a transition's form. It tells the officer whether the
+// applicant will read the reason; see [Case.noticeReason].
+//
+// It returns "" if the transition issues no notice or apology. It also returns "" if there may be no applicant to read
+// one, as for a confidential case or a child case.
 func (c *Case) noticeReasonHelp(transition *procedure.Transition) string {
 	if c.Machine.Confidential || c.File.Parent.Case != "" || !c.File.Started() || isByApplicant(transition) {
 		return ""

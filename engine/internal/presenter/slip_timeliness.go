@@ -11,26 +11,33 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// This file gives the verdicts of the control sheet.
+// This file decides whether each handover of a case was early, on time or late. The verdicts are printed on the control
+// sheet, the official form that tracks a case from unit to unit.
 
-// timeliness says whether a unit passed the case on early, on time or late, or returns "" if it had no due date.
+// timeliness says whether a unit passed the case on in time, for the printed log of handovers. It returns "Early", "On
+// time" (on the due day itself) or "Late", translated. It returns "" if the unit had no due date to meet.
+//
+// The first argument is the period for which the sending unit had the case. The second is the receiving unit's period,
+// which begins with the handover at to.At.
 func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
 	hist := c.History
 	handed := c.caseAtSeq(to.Seq - 1)
 	due := hist.DueOf(&handed.StepTimer)
-	// Time that was granted after a punctual handover does not make it any earlier.
+	// The step's due date may have been corrected or extended since the handover. Use the corrected date only if the
+	// handover missed one of the two dates. Otherwise time that was granted afterwards could turn "On time" into
+	// "Early".
 	if corrected := c.correctedStepDue(to.Seq - 1); isPast(due, to.At) || isPast(corrected, to.At) {
 		due = corrected
 	}
 
-	// The unit does not answer for a date that had passed before it got the case.
+	// Do not blame the unit for a due date that had passed before it got the case.
 	isReceivedOverdue := c.wasReceivedOverdue(from)
 	hasMissed := func(due time.Time) bool {
 		isInherited := isReceivedOverdue && due.Before(from.At)
 		return isPast(due, to.At) && !isInherited
 	}
 
-	// Only its expiry still shows a late step that a reopening has undone.
+	// If a reopening has undone a late step, only the entry for its expiry still shows that it was late.
 	hasLateStep := slices.ContainsFunc(hist.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
 		return e.IsOverdue() && e.Deadline.Timer == sla.StepTimer && hasMissed(hist.Expiry(&e).Deadline.Due)
 	})
@@ -39,7 +46,8 @@ func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
 	switch {
 	case hasLateStep, isPastDue && isAtWork(handed), isReceivedOverdue && c.keptBeyondBudget(from, to):
 		return c.tr("prescribed::Late")
-	case due.IsZero(), isPastDue: // the limit of a wait is somebody else's
+	// there was no due date, or the case was waiting, so that the missed date was somebody else's
+	case due.IsZero(), isPastDue:
 		return ""
 	case isReceivedOverdue, hist.Calendar.DueDate(due) == hist.Calendar.DateOf(to.At):
 		return c.tr("On time")
@@ -47,19 +55,24 @@ func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
 	return c.tr("Early")
 }
 
-// wasReceivedOverdue reports whether a unit got the case from another in a step that was overdue already.
+// wasReceivedOverdue reports whether the case's step was already late when a unit got the case from another unit. The
+// argument is the period for which the receiving unit had the case. The result is false for the first unit's period,
+// which began with the opening of the case.
 func (c *Case) wasReceivedOverdue(period *history.HoldingPeriod) bool {
 	isOpening := period.Seq == 1
 	return !isOpening && isAtWork(c.caseAtSeq(period.Seq)) && isPast(c.correctedStepDue(period.Seq), period.At)
 }
 
-// keptBeyondBudget reports whether a unit would have been late in the step that it received, even if the whole
-// allowance of that step had begun only then.
+// keptBeyondBudget reports whether a unit kept the case for longer than the step's full time budget, counted from when
+// the case reached the unit. It is used when the step was already late on arrival, so that the step's due date says
+// nothing about this unit.
+//
+// The first argument is the period for which this unit had the case, and the second is the next unit's period.
 func (c *Case) keptBeyondBudget(from, to *history.HoldingPeriod) bool {
 	last := c.lastOfVisit(from.Seq, to.Seq-1)
 	step := &c.caseAtSeq(last).StepTimer
 	left := cmp.Or(step.Stopped, c.History.Entries[last].EffectiveAt())
-	if !isPast(c.correctedStepDue(last), left) { // it was extended
+	if !isPast(c.correctedStepDue(last), left) { // the step was extended, and the unit met the new due date
 		return false
 	}
 
@@ -74,12 +87,15 @@ func (c *Case) keptBeyondBudget(from, to *history.HoldingPeriod) bool {
 	if len(pauses) > 0 {
 		pauses[0].From = calendar.Later(pauses[0].From, from.At)
 	}
-	due, _ := counter.LimitDue(budget, from.At, pauses) // zero after an error, which blames nobody
+	due, _ := counter.LimitDue(budget, from.At, pauses) // due is zero after an error, so the unit is not blamed
 	return isPast(due, left)
 }
 
-// correctedStepDue returns what has become of the due date that the step had after an entry, or zero. An extension
-// does not move a date that was missed.
+// correctedStepDue returns the due date by which to judge a step in hindsight. The step is the one in progress just
+// after journal entry seq.
+//
+// Later corrections and extensions are applied, but an extension does not undo a due date that had already been missed.
+// The result is zero if the step had no due date.
 func (c *Case) correctedStepDue(seq int64) time.Time {
 	last := c.lastOfVisit(seq, int64(len(c.History.Entries)))
 	step := c.caseAtSeq(last).StepTimer
@@ -89,7 +105,11 @@ func (c *Case) correctedStepDue(seq int64) time.Time {
 	return c.History.DueOf(&step)
 }
 
-// lastOfVisit returns the last entry, up to latest, after which the case was still in the same visit as after seq.
+// lastOfVisit finds the end of a visit, which lasts from when a case enters a state until it leaves. The visit is the
+// one in progress just after journal entry seq. The result is the sequence number of the last entry after which that
+// visit was still in progress, but is at most the second argument.
+//
+// Each visit has its own run of the step timer, so lastOfVisit compares the run numbers.
 func (c *Case) lastOfVisit(seq, latest int64) int64 {
 	run := c.caseAtSeq(seq).StepTimer.Run
 	for seq < latest && c.caseAtSeq(seq+1).StepTimer.Run == run {
@@ -98,11 +118,13 @@ func (c *Case) lastOfVisit(seq, latest int64) int64 {
 	return min(seq, latest)
 }
 
-// caseAtSeq returns the case as the entry with a sequence number left it.
+// caseAtSeq returns the state of the case just after journal entry seq. Entries are numbered from 1.
 func (c *Case) caseAtSeq(seq int64) *casefile.Case { return c.caseAfter(int(seq) - 1) }
 
-// isAtWork reports whether the limit of the current step is the holder's own.
+// isAtWork reports whether the case is in a step that its assignee must work on, so that the step's time limit applies
+// to the assignee. It is false if the case has ended or is in a wait, even if the awaited documents have just arrived.
 func isAtWork(file *casefile.Case) bool { return !file.Ended() && file.Wait == "" && !file.Supplied }
 
-// isPast reports whether there is a due date, and it had passed at an instant.
+// isPast reports whether the given time is after due. It returns false if due is zero, which means that there is no due
+// date.
 func isPast(due, at time.Time) bool { return !due.IsZero() && at.After(due) }

@@ -9,9 +9,14 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// IsSupplement reports whether the files that a move brings for a document are added to those that the case has. That
-// is so for what the applicant hands in during a wait for them. The office's own documents, such as a draft, are
-// replaced. move is nil for a built-in command, such as a correction.
+// IsSupplement reports whether files that are uploaded for the named document should be added to its existing files,
+// instead of replacing them. The file parameter is the state of the case.
+//
+// Files are added only while the case is waiting for the applicant, or has just received the requested documents
+// (Supplied). The document must also be the applicant's: part of the application, sent by the applicant, or requested
+// from them (Lacks). The office's own documents, such as a draft, are replaced.
+//
+// The transition is nil for a built-in command, such as a correction, which always replaces.
 func IsSupplement(m *procedure.Machine, file *casefile.Case, transition *procedure.Transition, document string) bool {
 	isAwaited := file.Wait == procedure.WaitsForApplicant || file.Supplied
 	if transition == nil || !isAwaited {
@@ -22,7 +27,12 @@ func IsSupplement(m *procedure.Machine, file *casefile.Case, transition *procedu
 	return isOfApplication || isByApplicant(transition) || slices.Contains(file.Lacks, document)
 }
 
-// earlierFilesHelp says what an option does to the files that a document has, or returns "" if that is plain.
+// earlierFilesHelp returns help text for a form's upload field, for a document that already has files. The text says
+// whether new files are added to the existing files or replace them. The option parameter is the action that the form
+// performs.
+//
+// The result is "" if the document has no files. It is also "" if a single file would be replaced, which needs no
+// explanation.
 func (c *Case) earlierFilesHelp(option *decider.Option, document string) string {
 	i := slices.IndexFunc(c.File.Documents, func(filed journal.Document) bool { return filed.Name == document })
 	if i < 0 {

@@ -11,25 +11,32 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ChainCase is an earlier case of the matter, with what the snapshot in the journal lacks.
+// ChainCase describes an earlier case that the current case continues, because the application was transferred from
+// another district or filed again. It extends the record in the current case's journal with details that are needed for
+// display.
 type ChainCase struct {
 	journal.EarlierCase
-	// DistrictTitle is the name of its district.
+	// DistrictTitle is the display name of the earlier case's district.
 	DistrictTitle string
-	// Received is when that district received it.
+	// Received is when that district received the application.
 	Received time.Time
-	// FirstDues are the due dates that its timers had when they started. It is nil if the case cannot be read.
+	// FirstDues holds the due date that each of the earlier case's timers had when it started. It is nil if the earlier
+	// case cannot be read.
 	FirstDues []time.Time
 }
 
-// addChain begins the path with one bar for each earlier case, in a lane for its district. The units, officers and
-// charges of those cases are for their own districts to see.
+// addChain starts the timeline chart with the earlier cases of the application, which exist if it was transferred or
+// filed again. Each earlier case is drawn as a single bar in a lane (a row of the chart) named after its district. Its
+// units, officers and delays are not shown, because those details are for that district only.
+//
+// If the application left this district and has come back, the district already has a lane. addChain then sets
+// b.homeLane, so that the current case is drawn in that lane too.
 func (b *timelineBuilder) addChain() {
 	arrival := b.c.File.CountsFrom()
 
 	var end time.Time
 	for _, earlier := range b.c.EarlierCases {
-		// Segments must not overlap, but a stated time of receipt may precede the end of the case before.
+		// Segments must not overlap, but a case's stated time of receipt may be before the end of the previous case.
 		start := calendar.Later(end, calendar.Earliest(earlier.Received, arrival))
 		end = calendar.Later(start, calendar.Earliest(earlier.Ended, arrival))
 
@@ -50,7 +57,9 @@ func (b *timelineBuilder) addChain() {
 	}
 }
 
-// markTransfersBack marks as returns the transfers that took the matter to a district which had had it before.
+// markTransfersBack sets Returned on each timeline segment that begins with a transfer back to a district that had the
+// application before. For example, on the route from district A to B and back to A, it marks the second stay in A. The
+// timeline must begin with one segment for each earlier case, as added by addChain.
 func (b *timelineBuilder) markTransfersBack() {
 	for i, earlier := range b.c.EarlierCases {
 		if earlier.Outcome != procedure.Transferred || i+1 == len(b.Segments) {
@@ -63,7 +72,10 @@ func (b *timelineBuilder) markTransfersBack() {
 	}
 }
 
-// heading says where the time went. The account covers only this case, so it cannot clear the earlier ones.
+// heading returns the title of the timeline chart, which says where time was lost.
+//
+// If the application was transferred or filed again, the title begins with the time that its earlier cases took. Those
+// cases are not analysed for delays, so such a title never says that there was no delay.
 func (b *timelineBuilder) heading() string {
 	if len(b.c.EarlierCases) == 0 {
 		return b.c.timelineHeading()
@@ -76,7 +88,9 @@ func (b *timelineBuilder) heading() string {
 	return b.c.tr("%s. Since then, %s", b.chainHeading(), i18n.Uncapitalise(b.c.timelineHeading()))
 }
 
-// chainHeading counts the earlier cases, and their working time.
+// chainHeading returns a sentence that says how many earlier cases the application had and how much working time they
+// took. An application has earlier cases if it was transferred or filed again. Call chainHeading after addChain, which
+// adds their segments.
 func (b *timelineBuilder) chainHeading() string {
 	chain := b.c.EarlierCases
 

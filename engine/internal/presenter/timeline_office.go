@@ -6,14 +6,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// addStayAtOffice adds to the timeline a span in which another office had the request for the case's steps. It draws
-// those steps in the lanes of that office's units, or else one bar in a lane for the whole office. before is the
-// previous span that was drawn, or nil.
+// addStayAtOffice draws a stay in the timeline chart. A stay is a period during which another office was doing steps of
+// the case. The before parameter is the period that was drawn last, or nil.
+//
+// If the reader may see that office's steps, each step is drawn in the lane (chart row) of the unit that did it.
+// Otherwise the stay is a single bar in a lane for the whole office.
 func (b *timelineBuilder) addStayAtOffice(before, stay *attribution.Span) {
 	var segments []view.TimelineSegment
 	for _, request := range b.shown.StepsRequestsIn(stay) {
-		// A request that cannot be read has no steps to show, and those of a confidential one are not shown with an
-		// ordinary case. The steps also show their excess, which the picture without staff must not reveal.
+		// Skip a request (the child case in which the office works) if it is unreadable, or if it is confidential and
+		// this case is not. Skip every request if staff details are hidden, because the steps would reveal overruns.
 		if b.c.showsStepsOf(request) && !b.hidesStaff {
 			segments = append(segments, b.officeSteps(request, stay)...)
 		}
@@ -24,39 +26,42 @@ func (b *timelineBuilder) addStayAtOffice(before, stay *attribution.Span) {
 		segments = append(segments, segment)
 	}
 
-	// A return is marked where the case arrives, which is the first segment.
+	// If the case was sent back to this office, mark the first segment, where the case arrives.
 	segments[0].Returned = before != nil && b.isReturn(before, stay, segments[0].Lane)
 	for i, segment := range segments {
 		segment.Entry = stay.Entry
 		b.Lanes[segment.Lane].Used += b.c.History.Calendar.Between(segment.From, segment.To)
 
-		// appendSegment joins adjacent segments that look alike, but two visits must stay apart. The segments of this
-		// span all belong to one visit, so only the first can begin a new one.
+		// appendSegment merges adjacent segments that look alike, but separate visits to a state must stay apart. These
+		// segments all belong to one visit, so only the first segment can begin a new visit.
 		isSameVisit := i > 0 || (before != nil && before.Visit == stay.Visit)
 		b.Segments = appendSegment(b.Segments, segment, isSameVisit)
 	}
 }
 
-// officeSteps returns the parts of a request's steps that lie within a span of its case. The request must have an
-// Account.
+// officeSteps returns timeline bars for the steps that another office did for the case. The request parameter is the
+// child case in which that office worked, and its Breakdown must not be nil. The stay parameter is the period to draw,
+// and the bars are clipped to it.
 func (b *timelineBuilder) officeSteps(request *attribution.Request, stay *attribution.Span) (segments []view.TimelineSegment) {
 	for i := range request.Breakdown.Spans {
 		step := &request.Breakdown.Spans[i]
 		from := calendar.Later(step.From, stay.From)
 		to := calendar.Earliest(step.To, stay.To)
-		// The step may lie outside this span. And in a gap, such as the time until a wrong answer was reopened, the
-		// request was in no step.
+		// Skip time outside the period. Also skip time when the request was in no step, as between a wrong answer and
+		// the reopening of the request.
 		if !from.Before(to) || step.Visit == nil {
 			continue
 		}
 
-		// The lane is that of the unit that had the step. The party would also show the office's vacancies and rulings.
+		// Choose the lane by the assigned unit. Using step.Party would reveal the office's vacant posts, and its heads'
+		// decisions about who is to blame.
 		unit := attribution.Party{Kind: attribution.UnitParty, District: request.District, Unit: step.Assignee.Unit}
 		lane := b.laneOf(laneKey{party: unit, isAsked: true}, to)
 		segment := view.TimelineSegment{Lane: lane, From: from, To: to, Title: b.c.stepTitle(step)}
 
-		// A suspension has no row. The step may have gone over its time only after this part, which is then not marked.
-		// If it never did, OverAt is zero, and so marks nothing.
+		// Mark when the step went over its time limit, unless that happened after this segment. The row holds the
+		// step's totals in the request's time breakdown. Its OverAt is zero if the step was on time. Time in which the
+		// request was suspended belongs to no row.
 		if row := request.Breakdown.RowOf(step); row != nil && row.OverAt.Before(to) {
 			segment.OverAt = row.OverAt
 		}
@@ -65,7 +70,8 @@ func (b *timelineBuilder) officeSteps(request *attribution.Request, stay *attrib
 	return segments
 }
 
-// officeOfSpan names the other office at which the case was in a span of a visit.
+// officeOfSpan returns the display name of the other office that was doing the case's work during a span of time.
+// span.Visit must not be nil.
 func (c *Case) officeOfSpan(span *attribution.Span) string {
 	return c.officeLabel(span.Assignee.Office, span.Visit.Machine, c.History)
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Arrival says why a case was transferred here, and what its applicant was promised. It is "" for any other case, and
-// once the case has left its first step. It needs History.
+// Arrival returns a note for the officers who have just received a case by transfer from another district. The note
+// gives the reason for the transfer, and the earliest due date that the applicant was given. Arrival returns "" if the
+// case did not come by transfer, has left its first step, or has ended. c.History must be set.
 func (c *Case) Arrival() string {
 	if !c.File.CameByTransfer() || c.File.Visits > 1 || c.File.Ended() {
 		return ""
@@ -27,15 +28,19 @@ func (c *Case) Arrival() string {
 	return text
 }
 
-// TransferWarning tells the sender of a transfer where the case has gone, and what is left to do.
+// TransferWarning returns the message shown to an officer who has just transferred a case to another district. It names
+// the new case, and reminds the officer to print the notice for the applicant.
 func (c *Case) TransferWarning(to view.LinkedCase) string {
 	number := cmp.Or(to.Number, c.tr("its number is not known yet"))
 	return c.tr("Transferred to %s, %s. This is final; print the slip «%s» for the applicant",
 		to.DistrictTitle, number, string(view.SlipTransfer))
 }
 
-// TransferSlip fills in the slip with which the sender of a transferred case tells the applicant where it has gone. It
-// has no reason, which is written for the receiver, and no code, which would open the receiver's case to the sender.
+// TransferSlip fills in the printed notice that tells the applicant to which district their case was transferred. The
+// argument describes the new case in that district.
+//
+// The notice omits the reason for the transfer, which is written for the receiving district. It also omits the
+// applicant's secret tracking code, which would give the sending district access to the new case.
 func (c *Case) TransferSlip(to view.LinkedCase) view.Slip {
 	cal := c.History.Calendar
 	transfer := c.lastTransfer()

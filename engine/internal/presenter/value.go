@@ -10,8 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Values returns the current value of each field, written as a command gives it. A personal
-// value that is not in Private is missing.
+// Values returns the current values of the case's fields, keyed by field name. They are in the text format that
+// commands accept, and are not localised. A personal value is omitted if it is not in c.Private, for example because it
+// was erased or the caller may not read it.
 func (c *Case) Values() map[string]string {
 	values := map[string]string{}
 	for i := range c.File.Data {
@@ -23,7 +24,8 @@ func (c *Case) Values() map[string]string {
 	return values
 }
 
-// textOfFieldValue writes a value as a command gives it. isKnown is false for a personal value that is not in Private.
+// textOfFieldValue returns a field's value in the text format that commands accept. A personal value is stored outside
+// the journal, so it is looked up in c.Private. isKnown is false if it is not there.
 func (c *Case) textOfFieldValue(fieldValue *journal.FieldValue) (text string, isKnown bool) {
 	if fieldValue.Commitment.IsZero() {
 		return fieldValue.Input().Text, true
@@ -32,7 +34,9 @@ func (c *Case) textOfFieldValue(fieldValue *journal.FieldValue) (text string, is
 	return string(value), value != nil
 }
 
-// PrivateValue returns the value of that name behind a commitment, or nil.
+// PrivateValue returns the personal value in c.Private that has the given name and matches a commitment. A commitment
+// is the salted hash that the journal stores in place of the value. The result is nil if the value was erased or has
+// not been loaded.
 func (c *Case) PrivateValue(name string, commitment journal.Commitment) []byte {
 	for _, p := range c.Private {
 		if p.Name == name && len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == commitment {
@@ -42,13 +46,15 @@ func (c *Case) PrivateValue(name string, commitment journal.Commitment) []byte {
 	return nil
 }
 
-// fields describes values for people: those of the opening as its form orders them, then the others.
+// fields prepares field values for display, by adding their titles and formatting them in the reader's language. The
+// values parameter maps field names to text, as [Case.Values] does. The fields of the application form come first, in
+// the form's order.
 func (c *Case) fields(values map[string]string) []view.Value {
 	var list []view.Value
 	for i := range c.File.Data {
 		fieldValue := &c.File.Data[i]
 		value, ok := values[fieldValue.Name]
-		if !ok { // the caller left it out, or it is personal and was erased or not read for this reader
+		if !ok { // not requested, or a personal value that was erased or not loaded
 			continue
 		}
 
@@ -68,8 +74,9 @@ func (c *Case) fields(values map[string]string) []view.Value {
 	return list
 }
 
-// ListedValues returns the current value of each field for a list. It marks a personal value that is not in Private as
-// hidden or as erased.
+// ListedValues returns the current values of the case's fields, formatted for a list of cases. A personal value that is
+// missing from c.Private has no text. It is marked as erased if the caller may read personal data, and as hidden
+// otherwise.
 func (c *Case) ListedValues() []view.ListedValue {
 	applicantField := c.ApplicantField()
 	list := make([]view.ListedValue, len(c.File.Data))
@@ -90,18 +97,20 @@ func (c *Case) ListedValues() []view.ListedValue {
 	return list
 }
 
-// ApplicantField returns the field that holds the applicant's name: the first personal text
-// field that the opening asks for, in the order of the procedure's file. It may be "".
+// ApplicantField returns the name of the field that holds the applicant's name, or "" if there is no such field. By
+// convention, this is the first personal text field on the procedure's application form.
 func (c *Case) ApplicantField() string {
 	return record.FirstPersonal(c.Definition, c.Machine, procedure.String)
 }
 
-// ApplicantNumberField returns the first personal number that the opening needs, or "".
+// ApplicantNumberField returns the name of the field that holds the applicant's personal identification number, or ""
+// if there is no such field. By convention, this is the first personal field of that type on the application form.
 func (c *Case) ApplicantNumberField() string {
 	return record.FirstPersonal(c.Definition, c.Machine, procedure.PersonalNumber)
 }
 
-// Applicant returns the name of the applicant, or "" if it is not in Private.
+// Applicant returns the applicant's name. It returns "" if the case has no such name, or if the name was erased or has
+// not been loaded into c.Private.
 func (c *Case) Applicant() string {
 	field := c.ApplicantField()
 	if i := slices.IndexFunc(c.File.Data, func(d journal.FieldValue) bool { return d.Name == field }); i >= 0 {

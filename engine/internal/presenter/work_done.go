@@ -10,26 +10,32 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// IsMeasuredIn reports whether the process map of a period covers the times and the moves of the case. It needs History
-// and Replacement.
+// IsMeasuredIn reports whether the case is included in the process map for a period. A process map is a report of how
+// long cases spend in each step of a procedure. The arguments are the period's first and last days, inclusive.
+//
+// Each case is counted on one day, such as the day of its result; see [Case.CountsOn]. The case is included if the
+// period contains that day. An open case is also included if the period contains today. c.History and c.Replacement
+// must be set.
 func (c *Case) IsMeasuredIn(first, last calendar.Date) bool {
-	// 0 is the day of a case that does not count yet, although a period that begins before 1970 has that day.
+	// Day 0 means that the case does not count yet, so reject it even if the period begins before 1970.
 	isInPeriod := func(day calendar.Date) bool { return day != 0 && first <= day && day <= last }
 
-	// Without the open cases, a step in which cases pile up would seem as quick as the few that get through it. Their
-	// times run up to now, so they are added only to a period that includes today.
+	// Include open cases, because otherwise a step in which cases pile up would seem as quick as the few cases that get
+	// through. Their times run up to now, so include them only in a period that contains today.
 	isOpenInPeriod := !c.File.Ended() && isInPeriod(c.Calendar().DateOf(c.Now))
 	return isOpenInPeriod || isInPeriod(c.CountsOn())
 }
 
-// Transition is a change of state, as a process map counts it. From is "" for an opening.
+// Transition is one change of a case's state, for a report that counts how often cases take each path through a
+// procedure. From is "" for the opening of the case.
 type Transition struct {
-	From, To  string // the names of the states
-	SendsBack bool   // the move is a return
+	From, To  string // state names
+	SendsBack bool   // the case was sent back for more work
 }
 
-// Transitions returns the opening of a case and its moves to other states. As in its account, the states have the names
-// that its migrations have given them. A move that was taken back is not in a history. It needs History.
+// Transitions returns the case's changes of state in order, beginning with its opening. It omits transitions that stay
+// in the same state or were undone. If a migration to another procedure version renamed states, the new names are used
+// throughout. c.History must be set.
 func (c *Case) Transitions() []Transition {
 	h := c.History
 	var transitions []Transition
@@ -50,7 +56,8 @@ func (c *Case) Transitions() []Transition {
 	return transitions
 }
 
-// HasTransition reports whether one of some moves fits ReportFilter.From, ReportFilter.To and ReportFilter.SentBack.
+// HasTransition reports whether any of a case's transitions matches the From, To and SentBack filters in query.Report.
+// An empty From or To matches every state. If SentBack is set, the transition must have sent the case back.
 func HasTransition(transitions []Transition, query *view.Query) bool {
 	return slices.ContainsFunc(transitions, func(transition Transition) bool {
 		fromFits := query.Report.From == "" || query.Report.From == transition.From
@@ -59,30 +66,36 @@ func HasTransition(transitions []Transition, query *view.Query) bool {
 	})
 }
 
-// isReturn reports whether an entry is a move that its procedure marks as sending the case back.
+// isReturn reports whether entry records a transition that sent the case back for more work.
 func isReturn(entry *history.Entry) bool {
 	return entry.Route.IsReturn()
 }
 
-// OfficerPart is what one officer had to do with a visit.
+// OfficerPart describes one officer's share of the work during a visit, which is one stay of a case in a state. Reports
+// on the work of officers add up these parts.
 type OfficerPart struct {
-	Officer, Unit string        // their ids
-	Held, Overrun time.Duration // how long they held the case, and how much of that is charged to them
-	// HasFinished reports that they ended the visit, and IsReturn that they did so by sending the case back.
+	Officer, Unit string // ids of the officer and their unit
+	// Held is the working time for which the officer had the case. Overrun is the part of that time that is charged to
+	// them as delay.
+	Held, Overrun time.Duration
+	// HasFinished reports whether the officer ended the visit. IsReturn reports whether they did so by sending the case
+	// back.
 	HasFinished, IsReturn bool
-	// At decides the period. It is the last instant of their last span or, if that is later, of the move that they
-	// made.
+	// At determines the reporting period in which the part is counted. It is the last instant at which the officer had
+	// the case, or the time at which they ended the visit, whichever is later.
 	At time.Time
 }
 
-// PartsOf returns the part of each officer who held the case in a visit, or ended the visit.
+// PartsOf returns each officer's share of the work during a visit (one stay of a case in a state). The result has one
+// element for every officer who had the case during the visit, or who ended the visit.
 func PartsOf(visit *attribution.StateVisit) []OfficerPart {
 	var parts []OfficerPart
 	indexOf := func(officer string) int {
 		return slices.IndexFunc(parts, func(part OfficerPart) bool { return part.Officer == officer })
 	}
 
-	// An officer who held the case for two units has a holding for each, and these are merged into one part.
+	// A holding is the time for which an officer had the case in one unit. An officer who had it in two units has two
+	// holdings, so merge them into one part.
 	for _, holding := range visit.Holdings {
 		i := indexOf(holding.Officer.Officer)
 		if i < 0 {
@@ -94,8 +107,8 @@ func PartsOf(visit *attribution.StateVisit) []OfficerPart {
 		parts[i].At = calendar.Later(parts[i].At, holding.Until.Add(-calendar.Tick))
 	}
 
-	// Whoever ended the visit has a part in it, even without having held the case. A visit that is still running has no
-	// end, and one that the applicant, a program, a parent case or the engine ended was finished by no officer.
+	// The officer who ended the visit gets a part even without having held the case. There is no such officer if the
+	// visit is still running, or was ended by the applicant, a program, a parent case or the engine.
 	if end := visit.End; end != nil && end.ByOfficer() {
 		i := indexOf(end.Actor)
 		if i < 0 {

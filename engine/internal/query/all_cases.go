@@ -13,14 +13,17 @@ import (
 // defaultPageSize is how many cases [AllCases] reads at a time if the query sets no limit.
 const defaultPageSize = 200
 
-// AllCases iterates over the cases of all pages of a query. If a page is incomplete, the iteration continues and yields
-// an error after the last case.
+// AllCases iterates over all the cases that match a query, fetching one page at a time. The query's Limit sets the page
+// size.
+//
+// If a page is incomplete, for example because a district is unreachable, the iteration continues and yields an error
+// after the last case. Any other error ends the iteration at once.
 func AllCases(ctx context.Context, scope snapshot.Scope, first view.Query) iter.Seq2[view.ListedCase, error] {
 	first.Limit = cmp.Or(first.Limit, defaultPageSize)
-	first.Worklist = false // an outline would replace the cases
+	first.Worklist = false // a worklist would be returned instead of the cases
 
 	return func(yield func(view.ListedCase, error) bool) {
-		query := first // the iterator may be used again
+		query := first // copy, so that the iterator can be reused
 		var incomplete error
 		for {
 			page, err := Cases(ctx, scope, query)
@@ -47,7 +50,8 @@ func AllCases(ctx context.Context, scope snapshot.Scope, first view.Query) iter.
 	}
 }
 
-// checkComplete returns an error if a response omits a district or a case, or shows a case that is out of date.
+// checkComplete returns an error if a response's metadata shows that the response is incomplete. That is so if a
+// district was unreachable, a damaged case was omitted, or a case could not be brought up to date.
 func checkComplete(asOf *view.AsOf) error {
 	if len(asOf.Missing) > 0 {
 		var districts []string

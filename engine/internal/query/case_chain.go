@@ -14,8 +14,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// addChain adds the earlier cases of the matter, and the successor of a transferred case. The case must stay readable
-// while another district is down.
+// addChain adds links to the other cases of the same application to a case's response. An application gets a new case
+// whenever it is transferred or filed again. The links lead to the earlier cases and, if this case was transferred, to
+// the next one.
+//
+// It returns no error, because an outage in another district must not make this case unreadable.
 func (c reader) addChain(ctx context.Context, doc *view.CaseDetail, file *casefile.Case) {
 	for _, earlier := range file.Predecessor.EarlierCases {
 		linked := c.linkTo(ctx, earlier.District)
@@ -31,19 +34,24 @@ func (c reader) addChain(ctx context.Context, doc *view.CaseDetail, file *casefi
 	}
 }
 
-// linkToSuccessor describes the case that continues a transferred one.
+// linkToSuccessor returns a link to the new case that was opened when a case was transferred to another district. The
+// link's Number is "" if the new case does not exist yet or cannot be read.
 func (c reader) linkToSuccessor(ctx context.Context, file *casefile.Case) view.LinkedCase {
 	to := file.TransferredTo
 	linked := c.linkTo(ctx, to.District)
 	if c.Answers(ctx, to.District) {
-		// After an error, the number is shown as not known.
+		// Ignore errors, so that the number is merely shown as unknown.
 		numbers, _ := c.Numbers(ctx, []store.Key{record.CaseKey(to.District, to.Case)})
 		linked.Number = numbers[to.Case]
 	}
 	return linked
 }
 
-// readChain returns the earlier cases of the matter, for its timeline and its first promise.
+// readChain loads the earlier cases of an application that was transferred or filed again. They are needed to show the
+// current case's timeline and its original due date.
+//
+// Use the result only for display. A case's stored statistics must not depend on the journals of these earlier cases
+// (law 5 in package engine).
 func (c reader) readChain(ctx context.Context, file *casefile.Case) (chain []presenter.ChainCase) {
 	for _, earlier := range file.Predecessor.EarlierCases {
 		chain = append(chain, c.readEarlier(ctx, earlier))
@@ -51,8 +59,11 @@ func (c reader) readChain(ctx context.Context, file *casefile.Case) (chain []pre
 	return chain
 }
 
-// readEarlier completes the snapshot of an earlier case from the case itself. If that case cannot be read, Received is
-// the start of its last step, which is the earliest time that the snapshot proves.
+// readEarlier loads display details of an earlier case of the same application, such as when it was received. The
+// argument is a short record of the earlier case, taken from the current case's journal.
+//
+// If the earlier case cannot be read, its time of receipt is unknown. Received is then approximated by the start of its
+// last step, which the short record gives.
 func (c reader) readEarlier(ctx context.Context, earlier journal.EarlierCase) presenter.ChainCase {
 	read := presenter.ChainCase{
 		EarlierCase:   earlier,
@@ -74,19 +85,24 @@ func (c reader) readEarlier(ctx context.Context, earlier journal.EarlierCase) pr
 	return read
 }
 
-// linkTo describes a case of a district, without its number.
+// linkTo returns a link to a case in the given district. Only the district's id and name are set, and not the case
+// number.
 func (c reader) linkTo(ctx context.Context, district string) view.LinkedCase {
 	return view.LinkedCase{District: district, DistrictTitle: c.TitleOf(ctx, district).In(c.Lang)}
 }
 
-// districtsWithCopies returns the titles of the districts in which another case of the application still holds what an
-// entry has erased. Each district answers for its own copy, so an erasure does not reach them.
+// districtsWithCopies returns the names of the districts that may still hold personal data after it was erased from a
+// case. The erasure parameter is the journal entry that erased the data.
+//
+// A transfer copies an application's data to a new case in another district. Each district is responsible for its own
+// copy, so the user must be told where else to ask for erasure.
 func (c reader) districtsWithCopies(ctx context.Context, file *casefile.Case, erasure *journal.Entry) []string {
 	own := record.CaseKey(file.District, file.ID)
 	pending := transferPartners(file)
 
-	// The application leads across replacements, but ends before a case that cannot be read. So transfers are followed
-	// too, and after an error they are all that is known.
+	// Search in two ways. ApplicationAt lists the application's cases, including replacements of voided cases, but
+	// stops before a case that cannot be read. The loop below follows the transfers from case to case. If ApplicationAt
+	// fails, that loop alone is used.
 	application, _ := c.ApplicationAt(ctx, own)
 	for _, other := range application.Cases {
 		pending = append(pending, journal.CaseRef{District: other.District, Case: other.ID})
@@ -113,7 +129,8 @@ func (c reader) districtsWithCopies(ctx context.Context, file *casefile.Case, er
 	return slices.Compact(titles)
 }
 
-// transferPartners returns the cases from which and to which a case was transferred.
+// transferPartners returns the cases that are linked to a case by transfer: the case that it came from, and the case
+// that continues it. Either may be absent.
 func transferPartners(file *casefile.Case) (partners []journal.CaseRef) {
 	if file.CameByTransfer() {
 		partners = append(partners, file.Predecessor.Previous().CaseRef)
@@ -124,8 +141,11 @@ func transferPartners(file *casefile.Case) (partners []journal.CaseRef) {
 	return partners
 }
 
-// readCopy returns a case, and whether it has a value that another case has erased. A case that cannot be read is nil,
-// and is presumed to have one.
+// readCopy checks whether personal data that was erased from one case still exists in another case of the same
+// application. It takes the key of that other case, and the journal entry of the erasure.
+//
+// It returns the other case, and whether that case holds a copy. If the case cannot be read, readCopy returns nil and
+// true, because a copy cannot be ruled out.
 func (c reader) readCopy(ctx context.Context, key store.Key, erasure *journal.Entry) (*casefile.Case, bool) {
 	if !c.Answers(ctx, key.District) {
 		return nil, true
@@ -140,7 +160,9 @@ func (c reader) readCopy(ctx context.Context, key store.Key, erasure *journal.En
 	}
 
 	return loaded.Case, slices.ContainsFunc(erasure.Documents, func(erased journal.Document) bool {
-		// A value that was corrected on the way has only its name in common. Reasons are not transferred.
+		// A transfer copies each value with its salted hash (Commitment), but a later correction changes the hash. So
+		// match by the value's name too. The exception is the reason written with an entry, which a transfer does not
+		// copy.
 		hasName := slices.ContainsFunc(private, func(p store.PrivateValue) bool { return p.Name == erased.Name })
 		return record.Find(private, erased.Commitment) != nil || (hasName && erased.Name != procedure.NeedReason)
 	})

@@ -7,7 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// hideStaffing withholds details of a district's staffing from a caller who sees the case only as a receiving desk.
+// hideStaffing removes details about a district's staff from doc, if the caller is not entitled to them. A front desk
+// can receive an application on behalf of another district. That desk may follow the case, but must not learn about the
+// other district's leave or vacant posts. For other callers, doc is unchanged.
 func (c reader) hideStaffing(ctx context.Context, doc *view.CaseDetail, described *presenter.Case) error {
 	isOnlyDesk, err := c.Rights.IsOnlyDeskIn(ctx, doc.District)
 	if err != nil {
@@ -17,8 +19,9 @@ func (c reader) hideStaffing(ctx context.Context, doc *view.CaseDetail, describe
 		return nil
 	}
 
-	// The account and the full timeline show who was on leave and which posts were vacant. A pending correction names
-	// the heads who may confirm it. IsDeferred only qualifies Vacant, so it is cleared with it.
+	// Remove the time breakdown and the full timeline, because they show leave and vacant posts. Remove the pending
+	// correction, because it names the heads who may confirm it. Clear IsDeferred along with Vacant, because it only
+	// says why a child is vacant.
 	doc.Breakdown = nil
 	doc.Timeline = described.TimelineWithoutStaff(&doc.Case)
 	doc.Pending = nil

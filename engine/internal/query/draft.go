@@ -19,23 +19,27 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The limits of one officer's drafts.
+// Limits on drafts, which are forms that an officer has saved but not submitted. maxDrafts applies to each officer in a
+// district, and the other limits apply to each draft.
 const (
 	draftLifetime = 7 * 24 * time.Hour
 	maxDrafts     = 50
 	maxDraftBytes = 64 << 10
 )
 
-// draft is the value of an item of [kv.Draft].
+// draft is a form that an officer has saved but not submitted. It is stored as JSON in the [kv.Draft] table.
 type draft struct {
 	At      time.Time           `json:"at"`
 	Officer string              `json:"officer"`
 	Form    map[string][]string `json:"form"`
 }
 
-// SaveDraft keeps a form that the caller has filled in but not sent. A nil form deletes the draft.
+// SaveDraft saves a form that the caller has filled in but not submitted, so that they can continue later. The ref
+// parameter identifies the case, and the event parameter names the form's action. The new draft replaces the caller's
+// previous draft for that action. A nil form deletes the draft.
 func SaveDraft(ctx context.Context, scope snapshot.Scope, ref, event string, form map[string][]string) error {
-	// A draft enters no journal, so it can be saved while the clock is untrusted. It then gets the last trusted time.
+	// A draft is not written to the journal, so it can be saved even while the engine distrusts the system clock. It
+	// then gets the last trusted time.
 	ctx, call, err := begin(ctx, scope, core.ChangeIgnoringClock)
 	if err != nil {
 		return err
@@ -49,10 +53,11 @@ func SaveDraft(ctx context.Context, scope snapshot.Scope, ref, event string, for
 		return err
 	}
 
-	if form == nil { // this precedes checkIsNext, so that a draft can be deleted after the case has moved on
+	if form == nil { // before checkIsNext, so that a draft can be deleted after the case has moved on
 		return call.deleteDraft(ctx, key, event)
 	}
-	// The event becomes part of the draft's name, and a draft for a made-up event would have no form to show it.
+	// Validate the event, because it becomes part of the draft's name, and no form would ever show a draft for an
+	// unknown event.
 	if err := checkIsNext(ctx, scope, key, event); err != nil {
 		return err
 	}
@@ -71,7 +76,8 @@ func SaveDraft(ctx context.Context, scope snapshot.Scope, ref, event string, for
 	return errmap.Wrap(kv.Write(ctx, call.Store, key.District, append(expired, item)...))
 }
 
-// deleteDraft deletes the caller's draft for an event of a case. If there is none, it writes nothing.
+// deleteDraft deletes the form that the caller saved for an action (event) on a case. If there is no such draft, it
+// does not write to the store.
 func (c reader) deleteDraft(ctx context.Context, key store.Key, event string) error {
 	saved, err := c.readDraft(ctx, key, event)
 	if err != nil {
@@ -85,7 +91,8 @@ func (c reader) deleteDraft(ctx context.Context, key store.Key, event string) er
 	return errmap.Wrap(kv.Draft.Delete(ctx, c.Store, key.District, name))
 }
 
-// checkIsNext returns ErrInvalid unless an event is among the next ones of a case.
+// checkIsNext returns ErrInvalid unless event names one of the actions that the case currently lists for the caller.
+// SaveDraft uses it to avoid saving a form that could never be shown.
 func checkIsNext(ctx context.Context, scope snapshot.Scope, key store.Key, event string) error {
 	ctx, call, err := begin(ctx, scope, core.Query)
 	if err != nil {
@@ -106,8 +113,9 @@ func checkIsNext(ctx context.Context, scope snapshot.Scope, key store.Key, event
 	return nil
 }
 
-// makeRoomForDraft checks that the caller may keep a draft under a name. It returns the items that delete the
-// district's other drafts that are expired or unreadable.
+// makeRoomForDraft prepares to save a draft (an unsubmitted form) under the given name. It returns ErrQuota if the
+// caller already has maxDrafts other unexpired drafts. Otherwise it returns deletions for all the expired or unreadable
+// drafts in the district, which SaveDraft writes together with the new draft.
 func (c reader) makeRoomForDraft(ctx context.Context, district, name string) (expired []store.Item, err error) {
 	items, err := kv.Draft.Items(ctx, c.Store, district)
 	if err != nil {
@@ -116,7 +124,7 @@ func (c reader) makeRoomForDraft(ctx context.Context, district, name string) (ex
 
 	own := 0
 	for _, item := range items {
-		if item.Name == name { // it is being replaced
+		if item.Name == name { // about to be replaced
 			continue
 		}
 
@@ -140,14 +148,15 @@ func (c reader) makeRoomForDraft(ctx context.Context, district, name string) (ex
 	return expired, nil
 }
 
-// Draft returns the form that the caller has kept with [SaveDraft], or nil.
+// Draft returns the form that the caller saved with [SaveDraft] for an action (event) on a case. It returns nil if
+// there is no draft, or if the draft has expired.
 func Draft(ctx context.Context, scope snapshot.Scope, ref, event string) (map[string][]string, error) {
 	ctx, call, err := begin(ctx, scope, core.Present)
 	if err != nil {
 		return nil, err
 	}
 
-	// Most forms have no draft, so the lookup should be cheap. For an id, FindCaseToChange can avoid reading the case.
+	// Most forms have no draft, so keep the lookup cheap. Given a case id, FindCaseToChange can avoid reading the case.
 	key, err := command.FindCaseToChange(ctx, call.Call, ref)
 	if err != nil {
 		return nil, err
@@ -157,9 +166,9 @@ func Draft(ctx context.Context, scope snapshot.Scope, ref, event string) (map[st
 		return nil, err
 	}
 
-	// Drafts are stored by officer id, and in another lineage the caller's id may be somebody else's. This is a
-	// safeguard, because the lookup above needs the right to move cases, which officers have only in their own lineage.
-	// The operator belongs to no district, but its drafts have the empty id, which is no officer's.
+	// Drafts are stored by officer id, and the same id may mean another person in an unrelated district. The permission
+	// check above should already exclude such callers, so this is only a safeguard. The server's operator is exempt,
+	// because its drafts use the empty id, which no officer has.
 	belongs, err := call.Rights.BelongsTo(ctx, key.District)
 	if err != nil {
 		return nil, err
@@ -172,7 +181,7 @@ func Draft(ctx context.Context, scope snapshot.Scope, ref, event string) (map[st
 	if err != nil {
 		return nil, err
 	}
-	if saved == nil || call.At.Sub(saved.At) > draftLifetime { // an expired draft can stay until a SaveDraft clears it
+	if saved == nil || call.At.Sub(saved.At) > draftLifetime { // expired drafts remain until SaveDraft removes them
 		return nil, nil
 	}
 
@@ -187,7 +196,8 @@ func Draft(ctx context.Context, scope snapshot.Scope, ref, event string) (map[st
 	return saved.Form, nil
 }
 
-// readDraft returns the caller's draft, expired or not. It returns nil if none can be read.
+// readDraft returns the form that the caller saved for an action (event) on a case, even if the draft has expired. It
+// returns nil if the draft is missing or damaged.
 func (c reader) readDraft(ctx context.Context, key store.Key, event string) (*draft, error) {
 	name := txn.DraftName(key.Case, c.Who.Officer, event)
 	value, err := kv.Draft.Bytes(ctx, c.Store, key.District, name)

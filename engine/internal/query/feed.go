@@ -19,9 +19,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Feed returns at most limit events of a district's log, after a position. A lost position is a [*LostError].
+// Feed returns the journal entries of all cases in a district as events, in commit order. It begins just after the
+// given position, and returns at most limit events. Cases that are damaged or hidden from the caller are skipped.
+//
+// The error is a [*LostError] if the position was lost when the database was restored.
 func Feed(ctx context.Context, scope snapshot.Scope, after view.FeedID, limit int) (events []view.Event, err error) {
-	// An entry that is due but not stored has no position yet. This mode projects none, unless the client is rewound.
+	// Ordinary queries also compute the entries of timers that are due but have not fired yet. Those entries have no
+	// position in the log, so use ConfigLogQuery, which skips that work for a query about the present.
 	ctx, call, err := begin(ctx, scope, core.ConfigLogQuery)
 	if err != nil {
 		return nil, err
@@ -34,14 +38,15 @@ func Feed(ctx context.Context, scope snapshot.Scope, after view.FeedID, limit in
 		return nil, errs.New(errs.ErrInvalid, "the number of entries to read (limit) must be at least 1")
 	}
 
-	// The register is read before the log, so that no entry which a restore loses meanwhile gets the later epoch.
+	// Read the current epoch (the generation of the database) before the entries. Otherwise, if a restore happened
+	// between the two reads, entries that it lost would be labelled with the new epoch.
 	state, err := call.Districts.ConfigLog(ctx, district)
 	if err != nil {
 		return nil, err
 	}
 
-	// The end of the log is not read here, so this rejects only a position that was lost: its epoch is unknown, or the
-	// next epoch began before it. A position beyond the end of the current epoch's log just gives no events.
+	// Passing MaxInt64 avoids reading the end of the log. The check then rejects only a position that was lost in a
+	// restore. A position beyond the end of the current log simply yields no events.
 	if err := checkFeedID(state, math.MaxInt64, after); err != nil {
 		return nil, err
 	}
@@ -83,7 +88,13 @@ func Feed(ctx context.Context, scope snapshot.Scope, after view.FeedID, limit in
 	return events, nil
 }
 
-// FeedStart returns the position from which to resume reading a district's log. A lost position is a [*LostError].
+// FeedStart returns the position to pass to [Feed] when a client starts or resumes reading a district's events.
+//
+// A client that resumes passes its saved position. FeedStart validates it, and labels it with the current epoch (the
+// generation of the database, which changes at each restore). The error is a [*LostError] if the position is not in the
+// current log.
+//
+// A new client passes nil. It gets the end of the log, and so reads only new events.
 func FeedStart(ctx context.Context, scope snapshot.Scope, after *view.FeedID) (view.FeedID, error) {
 	ctx, call, err := begin(ctx, scope, core.Present)
 	if err != nil {
@@ -102,7 +113,7 @@ func FeedStart(ctx context.Context, scope snapshot.Scope, after *view.FeedID) (v
 	if err != nil {
 		return view.FeedID{}, errmap.Wrap(err)
 	}
-	if len(ends) == 0 { // the register may have come from a cache, so it does not prove that the store has the district
+	if len(ends) == 0 { // state may be cached, so the store can still lack the district
 		return view.FeedID{}, errmap.NoDistrict(district)
 	}
 
@@ -117,15 +128,17 @@ func FeedStart(ctx context.Context, scope snapshot.Scope, after *view.FeedID) (v
 	return view.FeedID{Epoch: epoch, Position: after.Position}, nil
 }
 
-// LostError mirrors engine.LostError, which documents it.
+// LostError reports that a client's position in a district's event log no longer exists, as after a database restore.
+// Shared is the last position that is still valid. Package engine converts this error to its public LostError.
 type LostError struct {
 	Shared view.FeedID
 }
 
-// Error names the shared position.
+// Error returns a message that includes the last valid position.
 func (e *LostError) Error() string { return "lost history after " + e.Shared.String() }
 
-// checkFeedID returns a [*LostError] unless a position lies in a log that ends at end.
+// checkFeedID validates id, a client's saved position in a district's event log. The end parameter is the log's last
+// position. It returns a [*LostError] if the position was lost in a database restore, or lies beyond the end.
 func checkFeedID(state *configlog.State, end int64, id view.FeedID) error {
 	shared := state.SharedUpTo(id.Epoch, end)
 	if id.Position <= shared {
@@ -134,8 +147,8 @@ func checkFeedID(state *configlog.State, end int64, id view.FeedID) error {
 	return &LostError{Shared: view.FeedID{Epoch: state.Epoch().ID, Position: shared}}
 }
 
-// describeUnlessHidden reads a case with its procedure. It returns nil if the case is hidden from the caller, or
-// damaged.
+// describeUnlessHidden loads a case so that its entries can be turned into events for [Feed]. It returns nil and no
+// error if the case should be skipped, because it is damaged or hidden from the caller.
 func (c reader) describeUnlessHidden(ctx context.Context, key store.Key) (*presenter.Case, error) {
 	stored, err := c.LoadCase(ctx, key)
 	if errors.Is(err, errs.ErrCorrupt) {

@@ -19,9 +19,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The officers of an opinion and those of the asking case may have no right to each other's case. This file reads two
-// things across that wall: the question, and the files of the answer. Neither is copied, so an erasure where it was
-// written removes it from both sides.
+// An opinion is a child case that asks another office to agree or object. The officers of the opinion may have no
+// access to the parent case, and vice versa. This file lets each side read one thing from the other: the parent's
+// question, and the files of the answer. Neither is copied, so erasing the original removes it for both sides.
+//
+// These reads are exceptions to law 5 (see package engine), and are allowed only for display. Stored statistics must
+// not depend on the question or the files.
 
 var (
 	textQuestionUnreachable = i18n.T("The request cannot be shown, because the district that sent it cannot be reached. Try again later.")
@@ -30,8 +33,11 @@ var (
 	textQuestionErased      = i18n.T("The request's question was erased from the parent case.")
 )
 
-// question returns the question of a request for an opinion, or else why it cannot be shown. Both are zero for any
-// other case, and if no question was put.
+// question returns the question that an officer wrote when asking another office for its opinion. The request parameter
+// is the child case in which that office answers. The text is read from the parent case.
+//
+// If the question cannot be shown, whyNot explains why to the user. Both results are empty if the case is not a request
+// for an opinion, or if no question was written.
 func (c reader) question(ctx context.Context, request *presenter.Case) (text string, whyNot i18n.Text, err error) {
 	if !request.Machine.IsOpinion() {
 		return "", i18n.Text{}, nil
@@ -51,7 +57,7 @@ func (c reader) question(ctx context.Context, request *presenter.Case) (text str
 
 	asking := askingEntry(journal.Entries, request.File)
 	switch {
-	case asking == nil: // a restore has lost it
+	case asking == nil: // the entry was lost in a database restore
 		return "", textQuestionLost, nil
 	case !putsQuestion(asking):
 		return "", i18n.Text{}, nil
@@ -70,8 +76,11 @@ func (c reader) question(ctx context.Context, request *presenter.Case) (text str
 	return string(reason), i18n.Text{}, nil
 }
 
-// askingEntry returns the entry of a parent's journal that asked for a request, or nil. If the engine has only sent an
-// earlier request elsewhere, because a district declined it or its field was corrected, the earlier entry counts.
+// askingEntry returns the entry in which a parent case asked another office for its opinion, or nil if there is none.
+// It takes the parent's journal, and the child case (request) in which the office answers.
+//
+// The engine can redirect a request automatically, for example after a district declines it. askingEntry then returns
+// the entry of the original request, which holds the officer's question.
 func askingEntry(entries []journal.Entry, request *casefile.Case) *journal.Entry {
 	byName := map[string]*journal.Entry{}
 	for i := range entries {
@@ -82,7 +91,8 @@ func askingEntry(entries []journal.Entry, request *casefile.Case) *journal.Entry
 			if !isSentAgain || byName[made.Name] == nil {
 				byName[made.Name] = entry
 			}
-			// After a restore, the same id may have been given to a request to another district.
+			// Compare the district too, because after a restore the same id may have been reused for a request to
+			// another district.
 			if made.ID == request.ID && made.District == request.District {
 				return byName[made.Name]
 			}
@@ -91,13 +101,20 @@ func askingEntry(entries []journal.Entry, request *casefile.Case) *journal.Entry
 	return nil
 }
 
-// putsQuestion reports whether an entry that asks for an opinion has a reason which an officer wrote for the asked
-// office. Before rules edition 6, no form said that another office would read it.
+// putsQuestion reports whether an entry that asks another office for its opinion has a question that this office may
+// read. The question is the reason that an officer wrote with the entry.
+//
+// Entries from before edition 6 of the engine's rules are excluded. The forms of that time did not warn officers that
+// another office would read the text.
 func putsQuestion(entry *journal.Entry) bool {
 	return entry.Rules >= 6 && entry.ByOfficer() && !entry.Reason.IsZero()
 }
 
-// answerFiles lists the files with which a child has answered, if it is an opinion and the caller may open them.
+// answerFiles lists the files that another office attached when it gave its opinion on a case. The office answers in
+// the given child case.
+//
+// The result is nil if the child has given no opinion, or if the caller may not open the files. It is also nil if the
+// child cannot be read, so that the parent can still be shown.
 func (c reader) answerFiles(
 	ctx context.Context, parent *presenter.Case, child *casefile.Child,
 ) (listed []view.CaseFile, err error) {
@@ -126,8 +143,11 @@ func (c reader) answerFiles(
 	return listed, nil
 }
 
-// mayOpenAnswer reports whether a child is an opinion that has ended, and the caller may open the files of its answer.
-// A service that acts for no officer is concerned only with the documents of the case itself.
+// mayOpenAnswer reports whether the caller may open the files that another office attached to its opinion on a case. It
+// returns false unless the given child case is a request for an opinion, and has been answered.
+//
+// The files are for staff who may read the parent case's personal data. Applicants may not open them. Nor may an
+// external program, unless it acts for an officer.
 func (c reader) mayOpenAnswer(parent *presenter.Case, child *casefile.Child) bool {
 	_, request := procedure.SplitRequest(child.Procedure)
 	isOpinion := request != "" && !child.IsSteps
@@ -135,13 +155,17 @@ func (c reader) mayOpenAnswer(parent *presenter.Case, child *casefile.Child) boo
 	return isOpinion && isAnswer(child.Outcome) && isOfOffice
 }
 
-// isAnswer reports whether an opinion with an outcome has agreed or objected.
+// isAnswer reports whether a request for an opinion ended with an answer. Done means that the office agreed, and
+// Refused that it objected.
 func isAnswer(outcome procedure.Outcome) bool {
 	return outcome == procedure.Done || outcome == procedure.Refused
 }
 
-// opinionAnsweredIn returns the opinion whose answer an entry has recorded, if the caller may open its files, or nil.
-// entry is the sequence number, as the caller wrote it.
+// opinionAnsweredIn finds the child case that holds the files of another office's opinion. The parent's journal records
+// the arrival of each opinion in an entry. The entry parameter is the sequence number of such an entry as text, like
+// the "5" in the file name "report@5".
+//
+// The result is nil if that entry records no opinion, or if the caller may not open the opinion's files.
 func (c reader) opinionAnsweredIn(parent *presenter.Case, entry string) *casefile.Child {
 	for i := range parent.File.Children {
 		child := &parent.File.Children[i]
@@ -152,7 +176,9 @@ func (c reader) opinionAnsweredIn(parent *presenter.Case, entry string) *casefil
 	return nil
 }
 
-// openAnswerFile opens the file of an opinion's answer that fileRef names.
+// openAnswerFile opens a file that another office attached when it gave its opinion on a case. The office answers in a
+// child case, which the caller passes in. The fileRef parameter names the file: "report" is the first file of that
+// document, and "report.2" is the second.
 func (c reader) openAnswerFile(
 	ctx context.Context, child *casefile.Child, fileRef string,
 ) (*upload.AttachmentFile, error) {
@@ -166,8 +192,9 @@ func (c reader) openAnswerFile(
 	return c.openDocumentFile(ctx, answer, fileRef)
 }
 
-// writtenAnswer returns the documents that an opinion's office has answered with, as last corrected. There are none if
-// it has withdrawn its answer, which the parent may not have heard yet.
+// writtenAnswer loads the documents that another office attached to its opinion, including any later corrections. The
+// office answers in the given child case. The result is empty if the office has withdrawn its answer, even if the
+// parent case has not yet recorded that.
 func (c reader) writtenAnswer(ctx context.Context, child *casefile.Child) (documentSet, error) {
 	key := record.CaseKey(child.District, child.ID)
 	opinion, err := c.LoadCase(ctx, key)
@@ -189,7 +216,11 @@ func (c reader) writtenAnswer(ctx context.Context, child *casefile.Child) (docum
 	return answer, errmap.Wrap(err)
 }
 
-// isTakenByTransition reports whether a move after the opening takes a document. In an opinion, only the answers do.
+// isTakenByTransition reports whether the named document can be submitted with some transition of a procedure, other
+// than the opening.
+//
+// When an office is asked for an opinion, the request's own documents arrive with the opening. The office attaches its
+// answer in a later transition. So this test picks out the documents of the answer.
 func isTakenByTransition(m *procedure.Machine, document string) bool {
 	for _, state := range m.States {
 		for _, transition := range state.Transitions {

@@ -1,8 +1,10 @@
-// Package query reads cases, districts and procedures for one caller, and keeps that caller's drafts. The methods of
-// engine.Client with the same names document its functions.
+// Package query implements the methods of engine.Client that read cases, districts and procedures. It also stores
+// drafts, which are forms that an officer has saved but not submitted. Packages engine and audit call it, and their
+// methods have the full documentation.
 //
-// Each function begins a call, finds what the caller has named, checks their right to it, and builds a response of
-// package view. [Case] is a good one to read first. Package command supplies what the caller can do next.
+// A typical function begins a call, looks up what the caller has named, checks the caller's permission, and builds a
+// response from the types of package view. [Case] is a good example to read first. Package command supplies the actions
+// that the caller can take next.
 package query
 
 import (
@@ -12,10 +14,11 @@ import (
 	"github.com/motcua/motcua/engine/internal/core/snapshot"
 )
 
-// reader is one call that builds responses.
+// reader holds the state of one API call. It wraps core.Call so that this package can add the methods that build
+// responses.
 type reader struct{ *core.Call }
 
-// begin starts a call. It checks that the caller is known, but checks no right.
+// begin starts an API call. It verifies that the caller is known, but checks no permissions.
 func begin(ctx context.Context, scope snapshot.Scope, mode core.Mode) (context.Context, reader, error) {
 	ctx, call, err := core.Begin(ctx, scope, mode)
 	return ctx, reader{call}, err

@@ -8,14 +8,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// rulingEffects says whose excess an entry has changed, if it is a ruling or a revocation. The entry is durable
-// already, so a failure only leaves the effects out.
+// rulingEffects reports how a ruling changed the delay charged to each party. A ruling is a head's decision to excuse a
+// delay or charge it to a unit. The result is nil if entry neither makes nor revokes a ruling. It is also nil if the
+// journal cannot be read, because the entry is already committed and the command must not appear to have failed.
 func (c reader) rulingEffects(ctx context.Context, after *presenter.Case, entry *journal.Entry) []view.Effect {
 	if entry.Ruling == nil {
 		return nil
 	}
 
-	// Reading the journal brings a case up to date, but the rest of the answer needs it as the command left it.
+	// Work on a copy. AddJournal brings the case up to date, but the rest of the response needs the case as the command
+	// left it.
 	current := *after
 	if err := c.Read.AddJournal(ctx, &current); err != nil {
 		return nil
@@ -23,7 +25,8 @@ func (c reader) rulingEffects(ctx context.Context, after *presenter.Case, entry 
 	return current.RulingEffects(entry)
 }
 
-// isPossibleRuling reports whether an option is Rule, and the caller may choose it.
+// isPossibleRuling reports whether option is the built-in action of making a ruling, and the caller may take it now. A
+// ruling is a head's decision to excuse a delay or charge it to a unit.
 func isPossibleRuling(option view.Option) bool {
 	return option.Event == journal.EventRule && option.Builtin && option.Possible
 }

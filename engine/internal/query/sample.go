@@ -24,7 +24,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// withCheckpointedBounds returns a copy of a sampling that has the sizes of its seals in UpTo.
+// withCheckpointedBounds returns a copy of s in which UpTo is filled in from s.Checkpoints. A checkpoint records the
+// size and hash of a district's log at some time. Setting UpTo to that size limits the random sample to the entries
+// that the checkpoint covers.
 func withCheckpointedBounds(s view.Sampling) *view.Sampling {
 	upTo := map[string]int64{}
 	maps.Copy(upTo, s.UpTo)
@@ -35,7 +37,8 @@ func withCheckpointedBounds(s view.Sampling) *view.Sampling {
 	return &s
 }
 
-// checkSample returns ErrInvalid for a query whose sample could not be drawn again.
+// checkSample validates a query that asks for a random sample of cases. An auditor must be able to reproduce the
+// sample, so checkSample returns ErrInvalid for options that would prevent this, such as a missing seed.
 func (c reader) checkSample(query *view.Query) error {
 	if query.Report.Sample.Size < 1 || query.Report.Sample.Seed == "" {
 		return errs.New(errs.ErrInvalid, "to draw a random sample of cases, give both a size and a seed")
@@ -55,7 +58,9 @@ func (c reader) checkSample(query *view.Query) error {
 	return nil
 }
 
-// filtersByChangingData reports whether a case can enter or leave the result of a query after it was opened.
+// filtersByChangingData reports whether a query filters on something that can change during a case's life, such as its
+// state or assigned officer. Repeating such a query later may select different cases, so a random sample drawn from it
+// would not be reproducible.
 func filtersByChangingData(query *view.Query) bool {
 	byState := query.State != "" || len(query.Report.States) > 0 || query.Outcome != ""
 	byStatus := query.Open || query.Ended || query.AnyOverdue || query.Suspended
@@ -68,18 +73,22 @@ func filtersByChangingData(query *view.Query) bool {
 	return query.Report.Looping || listing.AsksForFigure(query)
 }
 
-// candidate is a case that a sample may draw. The lots with the lowest ranks are drawn.
+// candidate is a case that is eligible for a random sample. The sample consists of the candidates with the lowest
+// ranks.
 type candidate struct {
 	store.Key
 	rank [sha256.Size]byte
 }
 
-// candidateOf ranks a case by the seed and its number alone, so that anybody can repeat the draw.
+// candidateOf gives a case its pseudo-random rank for a sample. The rank is a hash of only the seed and the case
+// number, so that anybody can reproduce the sample.
 func candidateOf(sampling *view.Sampling, item listing.Item) candidate {
 	return candidate{Key: item.Key(), rank: sha256.Sum256([]byte(sampling.Seed + "\n" + item.View.Number))}
 }
 
-// draw returns the cases of a query's sample, and how it was drawn.
+// draw selects a reproducible random sample of the cases that match a query, as specified by query.Report.Sample. It
+// returns the selected cases, and the seed and log positions that are needed to repeat the selection. It overwrites the
+// query's Limit and Report.Sample.
 func (c reader) draw(ctx context.Context, district string, query *view.Query) ([]listing.Item, *view.Sample, error) {
 	query.Report.Sample = withCheckpointedBounds(*query.Report.Sample)
 	if err := c.checkSample(query); err != nil {
@@ -90,11 +99,11 @@ func (c reader) draw(ctx context.Context, district string, query *view.Query) ([
 		return nil, nil, err
 	}
 
-	// Every matching case within the bounds takes part, whatever the query's limit.
+	// Every matching case must be eligible, so ignore the page limit.
 	query.Limit = 0
 	var candidates []candidate
 	if len(query.Report.Sample.UpTo) == 0 {
-		// Without a seal or bounds, there is no earlier state to which the draw must keep.
+		// The caller gave no checkpoint or log positions, so use the current state of the cases.
 		candidates, err = c.listedCandidates(ctx, district, query, bounds)
 	} else {
 		candidates, err = c.checkpointedCandidates(ctx, *query, bounds)
@@ -103,12 +112,12 @@ func (c reader) draw(ctx context.Context, district string, query *view.Query) ([
 		return nil, nil, err
 	}
 
-	// A list may leave out a district that does not answer. A sample without it could not be drawn again.
+	// A list may omit an unreachable district. A sample must fail instead, or it could not be reproduced.
 	if err := c.UnlessMissing(); err != nil {
 		return nil, nil, err
 	}
 
-	// Cases of two districts may have the same number, and so the same rank. The district then keeps the order fixed.
+	// Cases in different districts can have the same number, and so the same rank. Break such ties by district.
 	slices.SortFunc(candidates, func(a, b candidate) int {
 		return cmp.Or(bytes.Compare(a.rank[:], b.rank[:]), cmp.Compare(a.District, b.District))
 	})
@@ -120,7 +129,11 @@ func (c reader) draw(ctx context.Context, district string, query *view.Query) ([
 	return page, doc, nil
 }
 
-// listedCandidates returns the lots of a sample without a seal. It finds the cases as any list does.
+// listedCandidates returns the cases that are eligible for a random sample, by running the query on the current state
+// of the cases. It is used unless the caller asks for a sample from a fixed, earlier part of the log.
+//
+// The map gives the last log position to consider in each district. Cases that were opened after that position are
+// excluded.
 func (c reader) listedCandidates(
 	ctx context.Context, district string, query *view.Query, bounds map[string]int64,
 ) ([]candidate, error) {
@@ -133,7 +146,8 @@ func (c reader) listedCandidates(
 		return nil, err
 	}
 
-	// The response states the bounds, so a case that was opened beyond them meanwhile must not take part.
+	// The response states the bounds, so that the sample can be repeated. A case that was opened since the bounds were
+	// read lies outside them, so exclude it.
 	later, err := c.openedAfter(ctx, bounds)
 	if err != nil {
 		return nil, err
@@ -141,8 +155,13 @@ func (c reader) listedCandidates(
 	return slices.DeleteFunc(candidates, func(l candidate) bool { return bounds[l.District] == 0 || later[l.Key] }), nil
 }
 
-// checkpointedCandidates returns the lots of the cases that match a query, judged only by the entries within the bounds. It uses
-// no summary and no stored state of a case, because the operator could change those once the seed is known.
+// checkpointedCandidates returns the cases that are eligible for an auditor's random sample, using only a fixed first
+// part of each district's log. The map gives the number of log entries to use in each district. Cases are rebuilt from
+// these entries alone, and then matched against the query.
+//
+// It ignores the stored summaries of cases, because the operator could edit them to influence the sample once the seed
+// is known. It must therefore read every entry within the bounds. This is an exception to the rule that calls do not
+// slow down as history grows (law 9 in package engine).
 func (c reader) checkpointedCandidates(ctx context.Context, query view.Query, bounds map[string]int64) ([]candidate, error) {
 	var candidates []candidate
 	for _, log := range slices.Sorted(maps.Keys(bounds)) {
@@ -159,9 +178,9 @@ func (c reader) checkpointedCandidates(ctx context.Context, query view.Query, bo
 		for key := range lengths {
 			ids = append(ids, key.Case.String())
 		}
-		slices.Sort(ids) // only so that the same query makes the same reads; draw sorts the lots itself
+		slices.Sort(ids) // only to make the reads deterministic; draw sorts the candidates
 
-		// A list covers a whole lineage, whose other logs have their own turn.
+		// A listing also covers merged districts. Skip their cases, because each log has its own iteration.
 		addCandidate := func(item listing.Item) bool {
 			if item.Key().District == log {
 				candidates = append(candidates, candidateOf(query.Report.Sample, item))
@@ -174,7 +193,7 @@ func (c reader) checkpointedCandidates(ctx context.Context, query view.Query, bo
 				return nil, err
 			}
 		}
-		// sealed is a call of its own, so the check in draw does not see the districts that it has left out.
+		// checkpointed is a separate call, so the check in draw does not see the districts that it found unreachable.
 		if err := checkpointed.UnlessMissing(); err != nil {
 			return nil, err
 		}
@@ -182,12 +201,16 @@ func (c reader) checkpointedCandidates(ctx context.Context, query view.Query, bo
 	return candidates, nil
 }
 
-// checkpointedCases returns how many entries each case has among the first size entries of a log. It returns ErrConflict if
-// the log has fewer entries, or if those entries or the register disagree with a seal of that size.
+// checkpointedCases reads the first size entries of a district's log, and returns how many of them belong to each case.
+// The log parameter is the district's name.
+//
+// A checkpoint is a hash of the log that was saved earlier. If one of the given checkpoints covers exactly these
+// entries, checkpointedCases verifies them against it. It returns ErrConflict if a hash differs, or if the log has too
+// few entries.
 func (c reader) checkpointedCases(
 	ctx context.Context, log string, size int64, checkpoints []checkpoint.Body,
 ) (map[store.Key]int64, error) {
-	stored := c.Today.Store // a seal covers the log as it is stored, whatever time the query asks about
+	stored := c.Today.Store // a checkpoint covers the stored log, whatever time the query is about
 	lengths, tree, err := logtree.CasesUpTo(ctx, stored, log, size)
 	if err != nil {
 		return nil, errmap.Wrap(err)
@@ -195,8 +218,8 @@ func (c reader) checkpointedCases(
 
 	agrees := tree.N == size
 	for _, checkpointed := range checkpoints {
-		// A seal of another log, or of another size, has a hash that cannot be compared with this tree. Sizes differ if
-		// the query has several seals of one district, of which the last sets the bound.
+		// Skip a checkpoint of another district or size, because its hash is not comparable. Sizes can differ if the
+		// query has several checkpoints of one district; the last of them sets the bound.
 		if checkpointed.District != log || checkpointed.Log.N != size {
 			continue
 		}
@@ -216,7 +239,11 @@ func (c reader) checkpointedCases(
 	return lengths, nil
 }
 
-// overJournals begins a query like c, in which each of some cases is the fold of the given number of its entries.
+// overJournals returns a new reader for the same caller. The new reader rebuilds the given cases from their journals,
+// instead of trusting their stored summaries. Random samples use it so that nobody can influence them by editing a
+// summary.
+//
+// The map says how many journal entries to use for each case.
 func (c reader) overJournals(ctx context.Context, lengths map[store.Key]int64) (context.Context, reader, error) {
 	journals := overlay.NewOverlay(c.Today.Store, c.At, false)
 	for k, length := range lengths {
@@ -226,7 +253,8 @@ func (c reader) overJournals(ctx context.Context, lengths map[store.Key]int64) (
 	return ctx, reader{begun}, err
 }
 
-// loadDrawn reads the drawn cases from their whole journals.
+// loadDrawn loads the cases that were selected for a random sample, ready for listing. Each case is rebuilt from its
+// complete journal, and not taken from a stored summary.
 func (c reader) loadDrawn(ctx context.Context, query *view.Query, drawn []candidate) ([]listing.Item, error) {
 	lengths := map[store.Key]int64{}
 	keys := make([]store.Key, len(drawn))
@@ -246,9 +274,14 @@ func (c reader) loadDrawn(ctx context.Context, query *view.Query, drawn []candid
 	return page, folded.completePage(ctx, query, page)
 }
 
-// sampleBounds returns up to which position a sample draws from each log that the caller may list, in a district's
-// lineage or, for "", in all districts. If upTo is empty, these are the ends of the logs. Otherwise only the logs that
-// it names take part.
+// sampleBounds decides how much of each district's log a random sample of cases covers. It returns the last log
+// position to use, keyed by district.
+//
+// If upTo is empty, each log is used up to its end. To repeat an earlier sample, pass that sample's positions in upTo.
+// Only the districts in that map are then used.
+//
+// The district parameter selects one district together with any that were merged into it; "" selects all. A district is
+// omitted if the caller may not list its cases.
 func (c reader) sampleBounds(ctx context.Context, district string, upTo map[string]int64) (map[string]int64, error) {
 	logs, err := c.LogsInScope(ctx, c.Source, district)
 	if err != nil {
@@ -259,7 +292,7 @@ func (c reader) sampleBounds(ctx context.Context, district string, upTo map[stri
 		return nil, err
 	}
 
-	written, err := c.Store.Districts(ctx, logs...) // as far as this call has read them
+	written, err := c.Store.Districts(ctx, logs...) // the ends of the logs as this call sees them
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
@@ -267,7 +300,7 @@ func (c reader) sampleBounds(ctx context.Context, district string, upTo map[stri
 	bounds := map[string]int64{}
 	for _, log := range written {
 		if !slices.Contains(logs, log.Name) {
-			continue // if no log is allowed, the store was asked for all
+			continue // an empty logs made the store return every district
 		}
 		position, isNamed := upTo[log.Name]
 		switch {
@@ -288,7 +321,8 @@ func (c reader) sampleBounds(ctx context.Context, district string, upTo map[stri
 	return bounds, nil
 }
 
-// openedAfter returns the cases that were opened after a position of their log.
+// openedAfter returns the set of cases that were opened after a given point. The positions map gives that point for
+// each district, as a position in the district's log of entries.
 func (c reader) openedAfter(ctx context.Context, positions map[string]int64) (map[store.Key]bool, error) {
 	later := map[store.Key]bool{}
 	for log, position := range positions {

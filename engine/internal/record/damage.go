@@ -14,7 +14,8 @@ import (
 // journalsPerCheck is how many journals [Damaged] keeps in memory at a time.
 const journalsPerCheck = 256
 
-// Damaged returns those of some distinct cases of a district that exist, but fail [IsIntact].
+// Damaged checks the journals of the given cases in a district, and returns the ids of the cases that have missing or
+// altered entries; see [IsIntact]. Cases that do not exist are ignored. The ids must be distinct.
 func Damaged(ctx context.Context, s store.Store, district string, ids []uuid.UUID) (damaged []uuid.UUID, err error) {
 	for page := range slices.Chunk(ids, journalsPerCheck) {
 		stored, err := s.Load(ctx, store.Keys(district, page))
@@ -32,9 +33,11 @@ func Damaged(ctx context.Context, s store.Store, district string, ids []uuid.UUI
 	return damaged, nil
 }
 
-// AllDamaged is [Damaged] for all cases of a district. It reads every journal.
+// AllDamaged returns the ids of all the cases in a district that have missing or altered journal entries. It is
+// expensive, because it reads every journal.
 func AllDamaged(ctx context.Context, s store.Store, district string) ([]uuid.UUID, error) {
-	// The head is read first, so that entries which are written meanwhile cannot seem to lack a row.
+	// Read the log's length before the rows. Otherwise, entries written in between would look as if their case had lost
+	// its row.
 	heads, err := s.Districts(ctx, district)
 	if err != nil {
 		return nil, err
@@ -50,8 +53,8 @@ func AllDamaged(ctx context.Context, s store.Store, district string) ([]uuid.UUI
 		entries += row.Seq
 	}
 
-	// A row's Seq is the number of its entries. If the rows do not account for the whole log, one of them may be lost,
-	// and the log must tell its case. heads is empty if the district does not exist.
+	// A row's Seq is the number of its case's entries. If the sum is less than the log's length, a row may be lost, so
+	// collect case ids from the log too. heads is empty if the district does not exist.
 	if len(heads) > 0 && entries < heads[0].Log {
 		for rec, err := range s.Log(ctx, district, 0) {
 			if err != nil {
@@ -63,11 +66,14 @@ func AllDamaged(ctx context.Context, s store.Store, district string) ([]uuid.UUI
 	return Damaged(ctx, s, district, slices.SortedFunc(maps.Keys(cases), CompareIDs))
 }
 
-// Vanished returns an error for each of some cases of a district that has a summary, but no row. Call it for cases that
-// were not found. If s is a projection of the store to an earlier time, none of the cases may have been opened after
-// that time, because the projection hides their rows.
+// Vanished distinguishes lost cases from cases that never existed. Call it with the ids of cases that were not found in
+// a district. It returns an error for each case that has lost its database row but still has a summary (the record that
+// lists use).
+//
+// If s is a view of the store at an earlier time, ids must not include cases that were opened later. The view hides
+// their rows, so they would be reported as lost.
 func Vanished(ctx context.Context, s store.Store, district string, ids []uuid.UUID) ([]*store.CorruptError, error) {
-	// The summaries are read first, so that a case which is opened meanwhile cannot seem to have lost its row.
+	// Read the summaries before the rows. Otherwise, a case opened in between would seem to have lost its row.
 	dependents, err := s.Dependents(ctx, district, ids)
 	if err != nil {
 		return nil, err
@@ -75,7 +81,7 @@ func Vanished(ctx context.Context, s store.Store, district string, ids []uuid.UU
 
 	var summarised []store.Key
 	for i, id := range ids {
-		if dependents[i].Summary.Case != uuid.Nil { // without a summary, nothing here shows that the case ever existed
+		if dependents[i].Summary.Case != uuid.Nil { // without a summary, there is no sign that the case ever existed
 			summarised = append(summarised, store.Key{District: district, Case: id})
 		}
 	}
@@ -91,15 +97,16 @@ func Vanished(ctx context.Context, s store.Store, district string, ids []uuid.UU
 	var vanished []*store.CorruptError
 	why := i18n.T("the case appears in case lists, but has no journal")
 	for i, key := range summarised {
-		if rows[i].Seq == 0 { // Rows returns a zero Row for a case that has none
+		if rows[i].Seq == 0 { // Rows returns a zero Row for a missing case
 			vanished = append(vanished, &store.CorruptError{District: district, Case: key.Case, Why: why})
 		}
 	}
 	return vanished, nil
 }
 
-// PublicNumber returns the number by which a damaged case may be named. It is "" if the case is confidential, or has
-// lost its row, which alone has the number.
+// PublicNumber returns the case number to show in a message about a damaged case. It returns "" if the case is
+// confidential. It also returns "" if the case's database row is missing (the zero Row), because only the row has the
+// number.
 func PublicNumber(row *store.Row) string {
 	if row.Seq == 0 || row.Number.IsConfidential() {
 		return ""

@@ -13,24 +13,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The marks of the search values of a searchable field: its words, its words in reverse, and its exact value.
+// A searchable field has up to three search values (records in the search index). These marks distinguish their names:
+// one record holds the field's words, one the words in reverse order, and one the exact value.
 const (
 	fieldWordsMark    = "~"
 	fieldReversedMark = "^"
 	fieldExactMark    = "#"
 )
 
-// reversedWordsEdition is the first rules edition whose entries have search values with fieldReversedMark.
+// reversedWordsEdition is the first edition of the engine's rules under which searchable fields are also indexed with
+// their words in reverse order.
 const reversedWordsEdition = 7
 
-// IsSearchable reports whether the values of a field are in the search index. The number of a result is there even
-// without a declaration, unless it is personal.
+// IsSearchable reports whether a field's values are added to the search index. That is so if the procedure declares the
+// field as searchable. The field that holds the result's reference number, such as a permit number, needs no
+// declaration unless it is personal data.
 func IsSearchable(field procedure.Field) bool {
 	return field.Search || (field.Name == procedure.ResultNumber && !field.Personal)
 }
 
-// FieldSearchValues returns the search values for those of some data whose fields are searchable. They have no sequence
-// number yet.
+// FieldSearchValues returns the search index records for the given field values. It skips the fields that are not
+// searchable in procedure m; see [IsSearchable]. The Seq field of the records is left unset.
 func FieldSearchValues(m *procedure.Machine, data []journal.FieldValue) (found []store.PrivateValue) {
 	for i := range data {
 		name := data[i].Name
@@ -40,8 +43,8 @@ func FieldSearchValues(m *procedure.Machine, data []journal.FieldValue) (found [
 		}
 
 		value := data[i].Input().Text
-		// Lists are filtered by the exact value of a field that is declared searchable. The number of a result needs no
-		// declaration, and gets a value of its own, by which a command finds another case with the same number.
+		// Lists filter by the exact value of a field that is declared searchable. The result number needs no
+		// declaration, and gets its own record so that commands can detect a duplicate number.
 		if field.Search {
 			found = append(found, store.PrivateValue{
 				Name:  store.SearchPrefix + fieldExactMark + name,
@@ -53,7 +56,7 @@ func FieldSearchValues(m *procedure.Machine, data []journal.FieldValue) (found [
 			found = append(found, store.PrivateValue{Name: resultNumberName, Value: []byte(text)})
 		}
 
-		// A value without letters or digits has no words, and is found only by its exact text.
+		// A value without letters or digits has no words, so it can be found only by its exact text.
 		words := SearchValues(name, value)
 		if len(words) > 0 {
 			found = append(found, store.PrivateValue{
@@ -61,7 +64,8 @@ func FieldSearchValues(m *procedure.Machine, data []journal.FieldValue) (found [
 				Value: words[0].Value,
 			})
 		}
-		// The words in reverse find a value by its end, such as "Hộ kinh doanh Sao Khuê" by "Sao Khuê".
+		// Index the words in reverse too, so that a value can be found by its ending: "Sao Khuê" finds "Hộ kinh doanh
+		// Sao Khuê".
 		if field.Search && len(words) > 1 {
 			found = append(found, store.PrivateValue{
 				Name:  store.SearchPrefix + fieldReversedMark + name,
@@ -72,18 +76,21 @@ func FieldSearchValues(m *procedure.Machine, data []journal.FieldValue) (found [
 	return found
 }
 
-// EntrySearchValues returns the search values that an entry adds for searchable fields. m and c are the version and
-// the case after the entry. A migration adds them for all values, because the new version may make more fields
-// searchable. Those of a replaced value stay, so whoever searches must check the current value. An opening at the desk
-// of another district adds the value that [TakenInSearchText] finds, and one that continues an application adds its
-// first number and key.
+// EntrySearchValues returns the search index records to store with a journal entry, for its searchable fields. It takes
+// the procedure version and the case as they are after the entry.
+//
+// The records of a field's earlier values stay in the index, so a search must check each match against the current
+// value.
+//
+// A migration to another procedure version indexes all values again, because more fields may now be searchable. An
+// opening entry may also index where the application came from; see [TakenInSearchText] and [FirstNumberSearchText].
 func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *journal.Entry) []store.PrivateValue {
 	data := e.Data
 	if e.Migration != nil {
 		data = c.Data
 	}
 	found := FieldSearchValues(m, data)
-	if e.Rules < reversedWordsEdition { // an audit must expect only what an older release stored
+	if e.Rules < reversedWordsEdition { // older releases did not store these, so an audit must not expect them
 		found = slices.DeleteFunc(found, hasReversedWords)
 	}
 
@@ -101,20 +108,25 @@ func EntrySearchValues(m *procedure.Machine, c *casefile.Case, e *journal.Entry)
 	return found
 }
 
-// MayHaveFieldSearchValues reports whether [EntrySearchValues] can return any for an entry, under some version.
+// MayHaveFieldSearchValues reports whether [EntrySearchValues] could return any search index records for an entry. It
+// is a conservative check for callers that have not loaded the case's procedure.
 func MayHaveFieldSearchValues(e *journal.Entry) bool {
 	return len(e.Data) > 0 || e.Migration != nil || isTakenIn(e) || hasOrigin(e)
 }
 
-// The names of the search values for the first number and the key of an application. No erasure names them.
+// Names of the search index records for the number and key under which an application was first filed. They match no
+// field's name, so erasing a field never removes them.
 const (
 	firstNumberName = store.SearchPrefix + fieldExactMark + "@number"
 	firstKeyName    = store.SearchPrefix + fieldExactMark + "@key"
 )
 
+// hasOrigin reports whether e opens a case that continues an application from an earlier case, as after a transfer.
 func hasOrigin(e *journal.Entry) bool { return e.Opening != nil && e.Opening.Origin.Case != "" }
 
-// originSearchValues lets a district find a case by what its applicant was first given, without asking the sender.
+// originSearchValues returns the search index records for the number and key under which an application was first
+// filed. After a transfer, they let the new district find the case from the applicant's old receipt, without querying
+// the old district.
 func originSearchValues(origin journal.Origin) []store.PrivateValue {
 	found := []store.PrivateValue{{Name: firstNumberName, Value: []byte(FirstNumberSearchText(origin.Number))}}
 	if origin.Key != "" {
@@ -123,48 +135,56 @@ func originSearchValues(origin journal.Origin) []store.PrivateValue {
 	return found
 }
 
-// FirstNumberSearchText returns the text that finds the cases whose application began under the day and the count of a
-// number. It leaves out the office's code, as people often do. No typed text matches it.
+// FirstNumberSearchText returns the search index key that finds a case by its application's original case number, for
+// example after a transfer. Only the last ten digits (the date and the serial number) are used, because people often
+// omit the office's code. The key begins with a control character, so that ordinary text searches cannot match it.
 func FirstNumberSearchText(number string) string {
 	const dayAndCountLength = len("2612010001")
 	folded := i18n.Fold(number)
 	return "\x05" + folded[max(0, len(folded)-dayAndCountLength):] + "\x00"
 }
 
-// FirstKeySearchText returns the text that finds the cases which continue an application with a key. It has a hash,
-// because a key may be too long for the index. No typed text matches it.
+// FirstKeySearchText returns the search index text that finds a case by its application's original key, for example
+// after a transfer. A key is a client's own reference for a case. It is hashed, because it may be too long for the
+// index. The text begins with a control character, so that ordinary text searches cannot match it.
 func FirstKeySearchText(key string) string {
 	return "\x06" + deriveID("first key", norm.NFC.String(key)).String()
 }
 
-// takenInName is the name of the search value that tells which district took a case in. No erasure names it.
+// takenInName is the name of the search index record that says which district received a case on behalf of another. It
+// matches no field's name, so erasing a field never removes it.
 const takenInName = store.SearchPrefix + fieldExactMark + "@desk"
 
-// isTakenIn reports whether an entry is an opening at the desk of another district. Its actor is then written
-// "DISTRICT:OFFICER".
+// isTakenIn reports whether e opens a case that another district's front desk received on behalf of the case's
+// district. The actor of such an entry has the form "DISTRICT:OFFICER".
 func isTakenIn(e *journal.Entry) bool { return e.Opening != nil && strings.Contains(e.Actor, ":") }
 
-// TakenInSearchText returns the text that finds the cases which the desk of a district took in for another. No typed
-// text matches it.
+// TakenInSearchText returns the search index key that finds the cases that a district received on behalf of other
+// districts. The key begins with a control character, so that ordinary text searches cannot match it.
 func TakenInSearchText(district string) string { return "\x03" + district + "\x00" }
 
-// resultNumberName is the name of the search value that [ResultNumberSearchText] finds. No erasure names it.
+// resultNumberName is the name of the search index record that holds [ResultNumberSearchText]. It matches no field's
+// name, so erasing a field never removes it.
 const resultNumberName = store.SearchPrefix + fieldExactMark + "@result"
 
-// ResultNumberSearchText returns the text that finds the cases of a procedure whose result has had a number, whatever
-// its letter case and spaces. No typed text matches it.
+// ResultNumberSearchText returns the search index key for the reference number of a result, such as a permit number. It
+// is used to detect that two cases of one procedure have the same number. Letter case and spaces are ignored. The key
+// begins with a control character, so that ordinary text searches cannot match it.
 func ResultNumberSearchText(procedureName, number string) string {
 	text := NormalResultNumber(number) + "\x00"
 	return "\x04" + procedureName + "\x00" + text[:min(len(text), maxSearchBytes)]
 }
 
-// NormalResultNumber returns the number of a result in the form in which two are compared: in upper case, and without
-// spaces. Diacritics count, because «QĐ» and «QD» may be different books.
+// NormalResultNumber normalises the reference number of a result, such as a permit number, for comparison. It converts
+// the number to upper case and removes spaces, so "12 / qđ" becomes "12/QĐ". Diacritics are kept, because "QĐ" and "QD"
+// may be different numbering series.
 func NormalResultNumber(number string) string {
 	return norm.NFC.String(strings.ToUpper(strings.Join(strings.Fields(number), "")))
 }
 
-// IsFieldSearchValue reports whether p is one of the [EntrySearchValues].
+// IsFieldSearchValue reports whether p is a search index record for non-personal data, as created by
+// [EntrySearchValues]. Such records are stored together with a case's personal values and their index records, so
+// searches use this function to tell them apart.
 func IsFieldSearchValue(p store.PrivateValue) bool {
 	return strings.HasPrefix(p.Name, store.SearchPrefix+fieldWordsMark) ||
 		strings.HasPrefix(p.Name, store.SearchPrefix+fieldExactMark) ||
@@ -175,8 +195,9 @@ func hasReversedWords(p store.PrivateValue) bool {
 	return strings.HasPrefix(p.Name, store.SearchPrefix+fieldReversedMark)
 }
 
-// FieldSearchText returns the text that finds the cases in which a searchable field has had a value. No typed text
-// matches it.
+// FieldSearchText returns the search index key that finds the cases in which the named field has, or once had, the
+// given value. Long values are truncated, so the caller must check each match. The key begins with a control character,
+// so that ordinary text searches cannot match it.
 func FieldSearchText(name, value string) string {
 	text := norm.NFC.String(value) + "\x00"
 	return "\x02" + name + "\x00" + text[:min(len(text), maxSearchBytes)]

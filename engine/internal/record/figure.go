@@ -11,13 +11,17 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// OriginalDueStep, followed by a status, is the step of the figure that counts the case itself. No state has such a
-// name. In place of a party it has the [Days] of the case. The status of the first promise is empty until the account
-// counts.
+// OriginalDueStep marks a special line in a case's stored statistics. An ordinary line (store.Figure) has a state's
+// name, or "", in its Step field. The special line has this prefix there instead. Its Party field holds the case's
+// encoded [Days], the dates on which the case counts in each statistic.
+//
+// Once the case is late or resolved, a status is appended to the prefix, as in "promise:kept". It says whether the case
+// met its original due date, the first date that the applicant was given.
 const OriginalDueStep = "promise:"
 
-// MayHaveOriginalDue reports whether the first promise of a summary's case may have a status. Time alone changes that
-// of an open case, so only its journal can tell.
+// MayHaveOriginalDue is a quick filter for listing cases by whether they met their original due date (the earliest date
+// that the applicant was given). It returns false if a case's stored summary rules out the given status. If it returns
+// true, the caller must still check the journal. In particular, the status of an open case can change as time passes.
 func MayHaveOriginalDue(summary *store.Summary, status casefile.OriginalDueStatus) bool {
 	if summary.Group().IsChild() {
 		return false
@@ -26,11 +30,12 @@ func MayHaveOriginalDue(summary *store.Summary, status casefile.OriginalDueStatu
 		return true
 	}
 
-	figures, _ := summary.Figures.List() // the audit reports malformed ones
+	figures, _ := summary.Figures.List() // ignore malformed figures, which an audit reports
 	return slices.ContainsFunc(figures, func(f store.Figure) bool { return f.Step == OriginalDueStep+string(status) })
 }
 
-// figuresOf returns the figures of an account as a summary stores them.
+// figuresOf converts the delay statistics in a case's time breakdown to the form in which they are stored. Durations
+// become whole seconds.
 func figuresOf(a *attribution.Breakdown) (list []store.Figure) {
 	for _, figure := range a.Figures() {
 		amounts := store.Amounts{
@@ -45,7 +50,7 @@ func figuresOf(a *attribution.Breakdown) (list []store.Figure) {
 	return list
 }
 
-// Amounts returns the stored amounts of a figure or a total as an account has them.
+// Amounts converts stored delay statistics to the form that reports calculate with. The stored Overrun is in seconds.
 func Amounts(stored store.Amounts) attribution.Amounts {
 	return attribution.Amounts{
 		Count:   stored.Count,
@@ -56,11 +61,12 @@ func Amounts(stored store.Amounts) attribution.Amounts {
 	}
 }
 
-// partySeparator separates the fields of a stored party: its kind, district, unit, and the two titles of its agency.
-// Empty fields at the end are left out. No figure has an officer or a request.
+// partySeparator separates the fields in the text that [encodeParty] returns: kind, district, unit, and the agency's
+// Vietnamese and English names. Officers and requests are not stored, because statistics do not distinguish them.
 const partySeparator = "\t"
 
-// encodeParty returns the stored form of a figure's party, which is "" for nobody.
+// encodeParty encodes the party to which a line of delay statistics refers, such as a unit or an outside agency, as a
+// string for storage. Trailing empty fields are omitted, so the zero Party gives "". [Party] decodes the result.
 func encodeParty(p attribution.Party) string {
 	fields := []string{string(p.Kind), p.District, p.Unit, p.Agency.VI, p.Agency.EN}
 	for i, field := range fields {
@@ -69,7 +75,8 @@ func encodeParty(p attribution.Party) string {
 	return strings.TrimRight(strings.Join(fields, partySeparator), partySeparator)
 }
 
-// Party returns the party of a stored figure or total.
+// Party decodes who used the time in a line of stored delay statistics, such as a unit or an outside agency. The
+// argument is the Party field of a store.Figure.
 func Party(stored string) attribution.Party {
 	var fields [5]string
 	copy(fields[:], strings.Split(stored, partySeparator))

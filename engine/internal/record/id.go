@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// NewID returns a UUID v7 with the given instant, so that recent ids are neighbours in
-// every index. Its other bits come from random.
+// NewID returns a version 7 UUID made from a timestamp and bytes read from random. Such ids sort by time, which keeps
+// recent ids close together in database indexes.
 func NewID(now time.Time, random io.Reader) (uuid.UUID, error) {
 	var id uuid.UUID
 	if _, err := io.ReadFull(random, id[6:]); err != nil {
@@ -33,18 +33,18 @@ func NewID(now time.Time, random io.Reader) (uuid.UUID, error) {
 	return withUUIDVersion(id, 7), nil
 }
 
-// withUUIDVersion returns id with the bits that RFC 9562 reserves for the version and the variant.
+// withUUIDVersion returns id with its version and variant bits set as RFC 9562 requires.
 func withUUIDVersion(id uuid.UUID, version byte) uuid.UUID {
 	id[6] = id[6]&0x0f | version<<4
 	id[8] = id[8]&0x3f | 0x80
 	return id
 }
 
-// deriveID returns a UUID v8 that depends only on parts.
+// deriveID hashes its arguments into a version 8 UUID. The same arguments always give the same id.
 func deriveID(parts ...string) uuid.UUID {
 	h := sha256.New()
 	for _, part := range parts {
-		// Without the lengths, "ab" and "c" would give the same id as "a" and "bc".
+		// Prefix each part with its length, so that ("ab", "c") and ("a", "bc") give different ids.
 		var length [8]byte
 		binary.BigEndian.PutUint64(length[:], uint64(len(part)))
 		h.Write(length[:])
@@ -56,46 +56,52 @@ func deriveID(parts ...string) uuid.UUID {
 	return withUUIDVersion(id, 8)
 }
 
-// ParseID parses the id of a command or a case. Any text that is not a UUID maps to a UUID
-// derived from it, so callers may use ids of their own.
+// ParseID converts the id of a command or a case to a UUID. It never fails: text that is not a UUID is hashed into one,
+// so that clients can use ids in their own format.
 func ParseID(text string) uuid.UUID {
 	id, err := uuid.Parse(text)
 	if err != nil {
 		return deriveID("id", text)
 	}
-	if id == uuid.Nil { // it would mean that there is no id
+	if id == uuid.Nil { // uuid.Nil is reserved to mean "no id"
 		return deriveID("id", text)
 	}
 	return id
 }
 
-// KeyID returns the id of the case that a caller's key names in a district.
+// KeyID returns the id of the case that has the given key in a district. A key is a client's own reference for a case.
+// The id is derived by hashing, so no lookup table is needed.
 func KeyID(district, key string) uuid.UUID { return deriveID("key", district, key) }
 
-// ReplacementID returns the id of the case that takes over the key of a voided one.
+// ReplacementID returns the id for a case that replaces a voided (cancelled) case and reuses its key, the client's own
+// reference. The voided parameter is the id of the voided case. [KeyID] cannot be used, because that id is already
+// taken.
 func ReplacementID(key, voided string) uuid.UUID { return deriveID("replacement", key, voided) }
 
-// RandomID returns 16 random hexadecimal digits. It does not use the engine's source of randomness, which a
-// simulation makes repeatable.
+// RandomID returns 16 random hexadecimal digits, to identify something such as a database restore or a subscriber's
+// session. It always uses crypto/rand, so the result differs even between runs of a deterministic simulation.
 func RandomID() string {
 	var id [8]byte
 	rand.Read(id[:]) // never fails
 	return hex.EncodeToString(id[:])
 }
 
-// CompareIDs orders ids by their bytes, as the stores do.
+// CompareIDs compares two ids byte by byte, which is the order that stores use.
 func CompareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
 
-// KeyOf returns the key of the case in a row.
+// KeyOf returns the store key (district and case id) of a case's row.
 func KeyOf(row *store.Row) store.Key { return store.Key{District: row.District, Case: row.Case} }
 
-// CaseKey returns the key of a case that a journal names. Unlike [RelativeKey], it does not report a malformed id.
+// CaseKey returns the store key for a district and a case id in text form. Use it for ids that are known to be valid,
+// because it ignores parse errors. [Key] and [RelativeKey] report such errors.
 func CaseKey(district, id string) store.Key {
 	parsed, _ := uuid.Parse(id)
 	return store.Key{District: district, Case: parsed}
 }
 
-// RelativeKey returns the key of a case that the case from names as a relative.
+// RelativeKey returns the store key of a related case, such as a parent or a child. The first argument identifies the
+// case whose journal mentions the relative. If the relative's id is malformed, the error reports that journal as
+// corrupt.
 func RelativeKey(from store.Key, district, id string) (store.Key, error) {
 	parsed, err := uuid.Parse(id)
 	if err != nil {
@@ -104,12 +110,12 @@ func RelativeKey(from store.Key, district, id string) (store.Key, error) {
 	return store.Key{District: district, Case: parsed}, nil
 }
 
-// EmptyCase returns a case to which its first entry can be applied.
+// EmptyCase returns the state of a case before its first journal entry. Only the id and district are set.
 func EmptyCase(k store.Key) *casefile.Case {
 	return &casefile.Case{ID: k.Case.String(), District: k.District}
 }
 
-// KeysOf returns the keys of some rows.
+// KeysOf returns the store key of each row, in the same order.
 func KeysOf(rows []store.Row) []store.Key {
 	keys := make([]store.Key, len(rows))
 	for i := range rows {
@@ -118,8 +124,12 @@ func KeysOf(rows []store.Row) []store.Key {
 	return keys
 }
 
-// SentAt returns from when the change applies that an entry sends to a request. A case that is reopened into a
-// suspension counts as suspended throughout its mistaken ending, and so do its requests.
+// SentAt returns the time from which a change in a parent case, such as a suspension, applies to its child case. It
+// takes the parent's journal entry that announces the change. With one exception, the result is that entry's effective
+// time.
+//
+// The exception is a parent that was ended by mistake, and then reopened in a suspended state. The parent counts as
+// suspended since the mistaken ending (e.Gap.From), so the child does too.
 func SentAt(e *journal.Entry, change journal.NoticeChange) time.Time {
 	if e.Kind == journal.Reopened && change == journal.NoticeSuspends {
 		return e.Gap.From

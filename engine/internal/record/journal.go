@@ -12,28 +12,32 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Journal is the history of a case, decoded and folded. Caches share it, so nothing that it refers to may be changed.
+// Journal holds a case's decoded journal entries and the state that results from applying them. Journals are shared
+// through caches, so neither a Journal nor anything that it refers to may be modified.
 type Journal struct {
 	Entries []journal.Entry
-	// Case is the fold of the entries.
+	// Case is the state of the case after the last entry.
 	Case *casefile.Case
 	// Head is the hash of the last entry.
 	Head [32]byte
-	// ETag is the base of a command that is prepared from Case. It names the last entry that is not a relative's news;
-	// see isNewsOfRelative.
+	// ETag identifies this version of the case, so that commands based on an older version can be detected. It ignores
+	// entries that only record a message from a parent or child case; see isNewsOfRelative.
 	ETag ETag
 }
 
-// Fold returns the case that a stored journal describes. It returns store.ErrNotFound for a case that does not exist.
-// Any other error is a *store.CorruptError. It names an entry that is lost, altered or cannot be applied, unless the
-// row is at fault.
+// Fold rebuilds a case by decoding its stored journal and applying the entries in order. It returns store.ErrNotFound
+// if the case does not exist. Any other error is a *store.CorruptError, which names the missing or invalid entry unless
+// the damage is in the case's row.
 //
-// The journal is the only copy of a case, so Fold also checks the hash chain. That finds accidental damage. It does not
-// find a history that was rewritten with new hashes, which takes an audit.
+// The journal is the only copy of a case, so Fold also verifies the hash chain. This detects accidental damage. Only an
+// audit can detect a history that was rewritten with new hashes.
 func Fold(stored *store.Loaded) (*Journal, error) { return Resume(nil, stored) }
 
-// Resume is [Fold] for a caller that may have folded the case before. If stored begins with the entries of earlier,
-// Resume folds only the others, and if there are none it returns earlier itself. earlier may be nil.
+// Resume rebuilds a case from its stored journal, like [Fold], but saves work by continuing from a cached result. The
+// cached Journal is the first argument; it may be nil, and is never modified.
+//
+// If the stored journal begins with the cached entries, only the new entries are applied. If there are no new entries,
+// the cached Journal itself is returned.
 func Resume(earlier *Journal, stored *store.Loaded) (*Journal, error) {
 	if err := checkComplete(stored); err != nil {
 		return nil, err
@@ -56,14 +60,15 @@ func Resume(earlier *Journal, stored *store.Loaded) (*Journal, error) {
 	return folded, nil
 }
 
-// Decode returns the entries of a stored journal, for a caller that applies them itself, as a history does. They are
-// complete, chained and in order, and the first opens this case. Otherwise the error is that of [Fold].
+// Decode decodes the entries of a stored journal, for a caller that will apply them itself. It verifies that the
+// entries are complete, correctly hashed and in order, and that the first entry opens this case. If a check fails, it
+// returns the same error as [Fold].
 func Decode(stored *store.Loaded) ([]journal.Entry, error) {
 	if entries, ok := decodeInOrder(stored); ok {
 		return entries, nil
 	}
 
-	// The first damaged entry may be an earlier one that cannot be applied, which only a fold can tell.
+	// Let Fold find the first damaged entry, which may be an earlier entry that decodes but cannot be applied.
 	folded, err := Fold(stored)
 	if err != nil {
 		return nil, err
@@ -71,7 +76,8 @@ func Decode(stored *store.Loaded) ([]journal.Entry, error) {
 	return folded.Entries, nil
 }
 
-// decodeInOrder decodes a journal, and reports whether it is as [Decode] guarantees.
+// decodeInOrder decodes a stored journal without applying its entries. ok is false if an entry is missing, corrupt or
+// out of order, or if the first entry does not open this case.
 func decodeInOrder(stored *store.Loaded) (entries []journal.Entry, ok bool) {
 	if checkComplete(stored) != nil {
 		return nil, false
@@ -95,16 +101,17 @@ func decodeInOrder(stored *store.Loaded) (entries []journal.Entry, ok bool) {
 	return entries, opening != nil && opening.Case == stored.Case.String() && opening.District == stored.District
 }
 
-// IsIntact reports whether a stored journal has all its entries, and each matches its hash. That finds nearly all the
-// damage that [Fold] does, without decoding anything.
+// IsIntact reports whether a stored journal has all its entries, and whether each entry matches its hash. It is cheaper
+// than [Fold] because it decodes nothing, but it detects nearly all the same damage.
 func IsIntact(stored *store.Loaded) bool {
 	isAltered := func(rec store.Record) bool { return rec.Hash != canonical.Hash(rec.Bytes) }
 	return checkComplete(stored) == nil && !slices.ContainsFunc(stored.Journal, isAltered)
 }
 
-// checkComplete returns an error unless a case exists, and has as many records as its row says.
+// checkComplete checks that a loaded case has as many journal records as its row says (stored.Seq). It returns
+// store.ErrNotFound if the case does not exist, and a *store.CorruptError if the case is damaged.
 func checkComplete(stored *store.Loaded) error {
-	if stored.Damage != nil { // the store has met a value that it never writes, in the row or in a record
+	if stored.Damage != nil { // the store found an invalid value in the row or in a record
 		return stored.Damage
 	}
 	if stored.Seq == 0 {
@@ -116,8 +123,8 @@ func checkComplete(stored *store.Loaded) error {
 		return nil
 	}
 
-	// Name the first entry that is lost. If none is, the journal has more entries than the row says, and the row is at
-	// fault.
+	// Find the first missing entry. If no entry is missing, the journal is longer than the row says, so report the row
+	// as damaged.
 	damage := &store.CorruptError{District: stored.District, Case: stored.Case, Seq: 1, Why: canonical.Missing}
 	for damage.Seq <= length && stored.Journal[damage.Seq-1].Seq == damage.Seq {
 		damage.Seq++
@@ -129,7 +136,8 @@ func checkComplete(stored *store.Loaded) error {
 	return damage
 }
 
-// FoldRecords folds the first records of a case's journal, whatever its row says. The error is a *store.CorruptError.
+// FoldRecords rebuilds a case from the given journal records, which must begin with its first entry. Unlike [Fold], it
+// does not check that the journal is complete, so it can rebuild an earlier state. Any error is a *store.CorruptError.
 func FoldRecords(key store.Key, records []store.Record) (*Journal, error) {
 	folded := &Journal{Case: EmptyCase(key)}
 	if err := folded.add(key, records); err != nil {
@@ -138,8 +146,8 @@ func FoldRecords(key store.Key, records []store.Record) (*Journal, error) {
 	return folded, nil
 }
 
-// Begins reports whether j is the fold of the first of some records. It is false for a nil j. The hash of an entry
-// covers all earlier ones, so only the last is compared.
+// Begins reports whether j's entries are a prefix of the given records. It returns false if j is nil or empty. Only the
+// last entry's hash is compared, because each hash covers all earlier entries.
 func (j *Journal) Begins(records []store.Record) bool {
 	if j == nil || len(j.Entries) == 0 || len(j.Entries) > len(records) {
 		return false
@@ -147,11 +155,12 @@ func (j *Journal) Begins(records []store.Record) bool {
 	return records[len(j.Entries)-1].Hash == j.Head
 }
 
-// add decodes and applies the records that follow those of j.
+// add decodes the given records and applies them to j. They must directly follow j's last entry. If a record is
+// invalid, add returns a *store.CorruptError for the case with the given key.
 func (j *Journal) add(key store.Key, records []store.Record) error {
 	j.Entries = slices.Grow(j.Entries, len(records))
 	for i := range records {
-		seq := j.Case.Seq + 1 // the record's own number may be what is damaged
+		seq := j.Case.Seq + 1 // do not use the record's own Seq, which may be damaged
 		if why := j.addOne(&records[i]); !why.IsZero() {
 			return &store.CorruptError{District: key.District, Case: key.Case, Seq: seq, Why: why}
 		}
@@ -159,7 +168,8 @@ func (j *Journal) add(key store.Key, records []store.Record) error {
 	return nil
 }
 
-// addOne decodes and applies the next record, or returns why it cannot.
+// addOne decodes the next record of the journal and applies it to j. It returns a description of the problem if the
+// record is invalid, and the zero Text on success.
 func (j *Journal) addOne(rec *store.Record) (why i18n.Text) {
 	entry, why := decodeRecord(rec, j.Case.Seq+1, j.Head)
 	if !why.IsZero() {
@@ -178,7 +188,9 @@ func (j *Journal) addOne(rec *store.Record) (why i18n.Text) {
 	return i18n.Text{}
 }
 
-// decodeRecord decodes the record that must have a sequence number and follow a hash, or returns why it cannot.
+// decodeRecord decodes a stored journal entry and verifies its place in the hash chain. The seq parameter is the
+// expected sequence number, and head is the hash of the previous entry. The why result describes the problem, and is
+// zero if the record is valid.
 func decodeRecord(rec *store.Record, seq int64, head [32]byte) (_ journal.Entry, why i18n.Text) {
 	if rec.Seq != seq {
 		return journal.Entry{}, canonical.Missing
@@ -197,9 +209,12 @@ func decodeRecord(rec *store.Record, seq int64, head [32]byte) (_ journal.Entry,
 	return entry, i18n.Text{}
 }
 
-// isNewsOfRelative reports whether an entry only records a message about what a parent or a child has done. Such an
-// entry makes no command stale, so a base need not name it. Nor should it: a query shows the entry before the message
-// is delivered, but the stored one bears the time of the delivery, and so may get another hash.
+// isNewsOfRelative reports whether an entry only records a message from a parent or child case, such as that a child
+// has ended. Such an entry does not change the case's [ETag] (its version tag), because it does not make a user's
+// command out of date.
+//
+// The entry's hash would also be unreliable in an ETag. A query can show a provisional entry before the message is
+// delivered. The stored entry then has the time of delivery, and so may have a different hash.
 func isNewsOfRelative(e *journal.Entry) bool {
 	return e.Kind == journal.ChildEnded || e.Kind == journal.ChildReopened || e.Kind == journal.Notified
 }

@@ -8,24 +8,28 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// Passing says for which districts a case counts as buck-passing. It is zero if the case does not count.
+// Passing records which districts are blamed for buck-passing in one case, for use in statistics. Buck-passing means
+// sending a case on or back instead of dealing with it. The zero Passing means that nobody is blamed.
 type Passing struct {
-	// On is the day of the case's receipt.
+	// On is the date under which the case is counted, which is the day when it was received.
 	On calendar.Date
-	// passers are sorted words such as "ward=open". They are one string, so that equal cases add up under one key.
+	// passers is a sorted, space-separated list of "district=status" pairs, such as "ward=open". It is a string so that
+	// Passing can be used as a key when similar cases are added up.
 	passers string
 }
 
-// ExplanationStatus is how a case counts in the figures of buck-passing. It is "" if the case is in neither.
+// ExplanationStatus says whether the parties that are blamed for buck-passing in a case have justified it. It is "" if
+// nobody is blamed.
 type ExplanationStatus string
 
-// The standings.
+// The values of [ExplanationStatus]. Explained means that a head has accepted the explanation.
 const (
 	Unexplained ExplanationStatus = "open"
 	Explained   ExplanationStatus = "explained"
 )
 
-// NewPassing returns the Passing of a case that was received on a day.
+// NewPassing summarises the buck-passing in one case for statistics. It takes the day on which the case was received,
+// and the units or offices that are blamed. It returns the zero Passing if nobody is blamed.
 func NewPassing(received calendar.Date, passers []finding.Passer) Passing {
 	if len(passers) == 0 {
 		return Passing{}
@@ -43,7 +47,8 @@ func NewPassing(received calendar.Date, passers []finding.Passer) Passing {
 	return Passing{On: received, passers: strings.Join(slices.Compact(words), " ")}
 }
 
-// Districts returns the districts whose parties are named, sorted.
+// Districts returns the districts that are blamed for buck-passing in the case, sorted and without duplicates. Outside
+// bodies have no district, and are omitted.
 func (p Passing) Districts() (districts []string) {
 	for word := range strings.FieldsSeq(p.passers) {
 		if district, _, _ := strings.Cut(word, "="); district != "" {
@@ -53,8 +58,12 @@ func (p Passing) Districts() (districts []string) {
 	return slices.Compact(districts)
 }
 
-// For returns how the case counts for the districts of one lineage. Given none, it returns how the case counts in a
-// total, which includes outside bodies.
+// For returns how the case counts in one district's statistics on buck-passing. The lineage parameter lists that
+// district and any districts merged with it. With no arguments, For considers everybody who is blamed, including
+// outside bodies.
+//
+// The result is "" if no listed district is blamed. It is Explained if every blamed one has an accepted explanation,
+// and Unexplained otherwise.
 func (p Passing) For(lineage ...string) (status ExplanationStatus) {
 	for word := range strings.FieldsSeq(p.passers) {
 		district, own, _ := strings.Cut(word, "=")

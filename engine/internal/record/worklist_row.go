@@ -10,35 +10,46 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// WorklistRow is the content of [store.Summary.Outline]. It follows from the journal and the procedure alone, so neither
-// the passing of time nor a change of the organisation makes it wrong.
+// WorklistRow holds the facts that are needed to count and sort an open case in officers' lists of pending work,
+// without loading the case. It is stored as JSON in the case's summary. It depends only on the journal and the
+// procedure, so neither the passing of time nor a change of staff makes it stale.
+//
+// Role is the role that must act next, and Queue is the front desk queue that has the case. If the case is a request
+// for an opinion, Askers lists the officers who asked and so may not answer. IsOverdue means that the applicant's due
+// date was missed.
 type WorklistRow struct {
 	Role       string    `json:"role,omitzero"`
-	IsUnlocked bool      `json:"unlocked,omitzero"` // colleagues may take the case over from its officer
+	IsUnlocked bool      `json:"unlocked,omitzero"` // colleagues may take over from the assigned officer
 	Askers     []string  `json:"askers,omitempty"`
 	Queue      string    `json:"queue,omitzero"`
-	Since      time.Time `json:"since,omitzero"` // when the present step began
+	Since      time.Time `json:"since,omitzero"` // when the current step began
 
 	IsSuspended bool               `json:"suspended,omitzero"`
 	WaitsFor    procedure.WaitsFor `json:"waits,omitzero"`
-	WaitsUntil  time.Time          `json:"until,omitzero"` // set only in a wait for a date
+	WaitsUntil  time.Time          `json:"until,omitzero"` // set only while the case waits for a date
 
-	Limit     time.Time `json:"limit,omitzero"`  // the earliest due date that the procedure sets
-	Target    time.Time `json:"target,omitzero"` // the district's own date, if that is earlier
-	IsLate    bool      `json:"late,omitzero"`   // an office has missed the date of the step or of a timer
+	Limit     time.Time `json:"limit,omitzero"`  // the soonest due date under the procedure
+	Target    time.Time `json:"target,omitzero"` // the district's internal target, if earlier than Limit
+	IsLate    bool      `json:"late,omitzero"`   // an office has missed the due date of the step or of a timer
 	IsOverdue bool      `json:"overdue,omitzero"`
-	ResultDue time.Time `json:"result,omitzero"` // set only in an overdue case
+	ResultDue time.Time `json:"result,omitzero"` // the applicant's due date; set only if IsOverdue
 }
 
-// OutlineOf returns the outline in a summary. It reports false if there is none that can be trusted.
+// OutlineOf decodes the outline that is stored in a case's summary: the [WorklistRow] from which lists of pending work
+// count and sort the case. It returns false if the outline is missing or malformed, or if the summary's version is too
+// old to trust. The caller must then load the case itself.
 func OutlineOf(summary *store.Summary) (*WorklistRow, bool) {
 	outline := new(WorklistRow)
 	err := json.Unmarshal([]byte(summary.WorklistRow), outline)
 	return outline, err == nil && summary.Edition >= LowestSummaryEdition
 }
 
-// encodeOutline returns the outline of a case as it is stored. Its times are in UTC, because an audit compares the
-// text. A confidential case has none, since only its journal tells who may see it.
+// encodeOutline returns a case's outline, the [WorklistRow] from which lists of pending work count and sort the case,
+// as JSON. The text is stored in the case's summary. Times are in UTC, because an audit recomputes the text and
+// compares it.
+//
+// The result is "" for an ended case. It is also "" for a confidential case, because only its journal shows who may see
+// it.
 func encodeOutline(machine *procedure.Machine, file *casefile.Case) (string, error) {
 	if file.Ended() || machine.Confidential {
 		return "", nil
@@ -71,10 +82,13 @@ func encodeOutline(machine *procedure.Machine, file *casefile.Case) (string, err
 	return string(text), err
 }
 
-// ListedStatus returns the status of a case with the dates that its holder works to.
+// ListedStatus returns a case's status, including its due dates, for officers' lists of pending work.
+//
+// It differs from [casefile.StatusOf] only when a wait has just ended, as when the awaited documents have arrived. The
+// step's timer measured the wait and not the officer's work, so the due date of the whole case is used instead.
 func ListedStatus(machine *procedure.Machine, file *casefile.Case) casefile.Status {
-	// The date for which the case waited has come. It is no deadline that anybody has missed, because nobody could act
-	// earlier. So the visit's timer is left out, and only the case timers set a due date.
+	// The case was waiting for a date, and that date has arrived. The step timer has expired, but nobody could act
+	// earlier, so no deadline was missed. Ignore the step timer, and take the due date from the case's other timers.
 	if file.Wait == procedure.WaitsForDate && file.StepTimer.Expired {
 		afterWait := *file
 		afterWait.StepTimer.Active = false
@@ -82,31 +96,36 @@ func ListedStatus(machine *procedure.Machine, file *casefile.Case) casefile.Stat
 	}
 	status := casefile.StatusOf(machine, file)
 
-	// Once the requested documents have arrived, the holder must act next. The visit's timer measured the applicant's
-	// wait and is paused, so the earliest date of the case timers serves as that of the step.
+	// The requested documents have arrived, so the assignee must act next. The step timer measured the wait for the
+	// applicant and is paused, so use the earliest date of the case timers instead.
 	if file.Supplied {
 		status.StepDue = status.Due
 	}
 	return status
 }
 
-// The values of view.Queue, which this package may not import.
+// These constants name the front desk's queues of cases; see [QueueOf]. They repeat the values of view.Queue, because
+// this package may not import package view.
 const (
 	queueApplications = "applications"
 	queueResults      = "results"
 	queueSupplements  = "supplements"
 )
 
-// QueueOf returns what a case waits for at the counter, or "".
+// QueueOf returns the front desk queue in which a case belongs, or "" if it belongs in no queue:
+//
+//   - "applications" if a new application is waiting to be accepted
+//   - "supplements" if the applicant must bring something or pay
+//   - "results" if the applicant can collect the result or refusal
 func QueueOf(machine *procedure.Machine, file *casefile.Case) string {
-	// The counter can do nothing for a suspended case, which refuses moves until it is resumed.
+	// The desk cannot act on a suspended case until it is resumed.
 	if file.Ended() || file.Suspended() {
 		return ""
 	}
 
 	state := machine.State(file.State)
 	if state.WaitsFor != procedure.WaitsForApplicant {
-		// A new application is in the queue while it is in a first step that can issue its receipt.
+		// An application is waiting to be accepted while it is in a first step that can issue the receipt.
 		isFirst := slices.ContainsFunc(machine.Open.Branches, func(b procedure.Branch) bool { return b.To == state.Name })
 		if isFirst && slices.ContainsFunc(state.Transitions, (*procedure.Transition).IssuesReceipt) {
 			return queueApplications
@@ -118,9 +137,9 @@ func QueueOf(machine *procedure.Machine, file *casefile.Case) string {
 		return queueSupplements
 	}
 
-	// The applicant is awaited either to bring something or to collect the result. The moves of the state tell which.
-	// It is a supplement if a move lets the case go on and none completes it. Anything else counts as a result to
-	// collect, even if no move completes the case, as with a refusal.
+	// The case is waiting for the applicant, either to bring something or to collect the result. Treat it as a
+	// supplement if some transition continues the case and no transition completes it. Otherwise there is something to
+	// collect, which may be a refusal.
 	continues := func(transition *procedure.Transition) bool { return machine.NextOpenState(transition) != nil }
 	completes := func(transition *procedure.Transition) bool {
 		return slices.ContainsFunc(transition.Branches, func(b procedure.Branch) bool {

@@ -16,22 +16,27 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// heldCheckpoint is a seal that a witness holds, with what the audit has found out about it.
+// heldCheckpoint is a checkpoint (a signed hash of a district's logs) that the auditor saved, together with the results
+// of comparing it with the store.
 type heldCheckpoint struct {
 	checkpoint.Kept
-	// lostLog and lostConfigLog are the position of the record of a restore that has lost the end of
-	// what the seal covers, or 0.
+	// lostLog is nonzero if a database restore lost journal entries that the checkpoint covers. It is the position of
+	// the restore's record in the configuration log. lostConfigLog is the same for lost configuration records.
 	lostLog, lostConfigLog int64
-	// survived is how many entries of the seal's log are said to have survived all restores since.
+	// survived is the number of covered journal entries that no restore has lost, according to the restores' own
+	// records.
 	survived int64
-	// logMatches is set once the log has been read, if it begins with what the seal covers.
+	// logMatches is true if the district's log begins with the entries that the checkpoint covers. auditLog sets it.
 	logMatches bool
 }
 
-// catchUpWithCheckpoints sets a.now to the receipt of the district's newest seal, or to the store's time if that is later. A
-// district in which nothing has happened since an old copy was made has the same seal as that copy. It could otherwise
-// hand in the old copy, in which its cases were not overdue yet. The seals of other districts do not count, because
-// they cannot show that this one has done no work since.
+// catchUpWithCheckpoints sets a.now, the time at which the audit judges whether the district's cases are overdue. It is
+// the later of two times: the store's time, and the time when the auditor received the district's newest checkpoint (a
+// signed hash of its logs).
+//
+// An idle district could otherwise submit an old copy of its database, in which its cases were not yet overdue. The
+// copy would still match the newest checkpoint. Other districts' checkpoints are not used, because they cannot show
+// that this district has been idle.
 func (a *audit) catchUpWithCheckpoints(checkpoints []checkpoint.Kept) {
 	a.now = a.dated
 	for _, kept := range checkpoints {
@@ -40,7 +45,9 @@ func (a *audit) catchUpWithCheckpoints(checkpoints []checkpoint.Kept) {
 	}
 }
 
-// readCheckpoints reads the district's seals from the witness's archive, if there is one.
+// readCheckpoints loads the current district's checkpoints (signed hashes of its logs that the auditor saved) into
+// a.checkpoints. It also advances a.now to the receipt of the newest checkpoint, if that is later. It does nothing if
+// the audit has no archive of checkpoints.
 func (a *audit) readCheckpoints() error {
 	if a.archive == nil {
 		return nil
@@ -57,21 +64,24 @@ func (a *audit) readCheckpoints() error {
 	return nil
 }
 
-// newHeldCheckpoint finds the recorded restores that have lost a part of what a seal covers. A restore explains a seal
-// only if it may have come after it, and only beyond the positions that it says survived.
+// newHeldCheckpoint prepares a saved checkpoint (a signed hash of the district's logs) for comparison with the store.
+// It determines whether a recorded database restore lost some of the history that the checkpoint covers, which would
+// explain a mismatch. Only restores that may have happened after the checkpoint are considered.
 func (a *audit) newHeldCheckpoint(kept checkpoint.Kept) heldCheckpoint {
 	held := heldCheckpoint{Kept: kept, survived: kept.Log.N}
 
-	// own is -1 if the seal is older than the first epoch, or if the register lacks its epoch. Any epoch may then be
-	// later than the seal.
+	// An epoch begins at each restore or relocation of the database. own is the index of the epoch in which the
+	// checkpoint was made. It is -1 if the checkpoint is older than the first epoch, or if the configuration log lacks
+	// its epoch. All epochs are then candidates.
 	epochs := a.state.Epochs()
 	own := slices.IndexFunc(epochs, func(epoch configlog.Epoch) bool { return epoch.ID == kept.Epoch })
 
-	// Going backward leaves the earliest restore that lost something in lostLog and lostConfigLog.
+	// Iterate backwards, so that lostLog and lostConfigLog end up with the earliest restore that lost something.
 	for _, epoch := range slices.Backward(epochs[own+1:]) {
-		// On a virtual clock, the date of an epoch cannot be compared with the time at which the witness got the seal.
+		// On a virtual clock, the epoch's date cannot be compared with the real time at which the checkpoint was
+		// received.
 		isBeforeCheckpoint := !a.state.Virtual && kept.Received.Sub(epoch.At) > ClockTolerance
-		// A move between databases is an epoch too, but it loses nothing, and so explains no difference.
+		// A relocation to another database also begins an epoch, but loses nothing and so explains no mismatch.
 		if !epoch.Cause.IsLoss() || isBeforeCheckpoint {
 			continue
 		}
@@ -80,7 +90,7 @@ func (a *audit) newHeldCheckpoint(kept checkpoint.Kept) heldCheckpoint {
 			held.lostLog = epoch.Record
 			held.survived = min(held.survived, epoch.Position)
 		}
-		// The epoch's own record has taken a position that the seal covers, so the sealed record there is lost.
+		// If the restore's own record is at a position that the checkpoint covers, the original record there was lost.
 		if kept.ConfigLog.N >= epoch.Record {
 			held.lostConfigLog = epoch.Record
 		}
@@ -88,10 +98,12 @@ func (a *audit) newHeldCheckpoint(kept checkpoint.Kept) heldCheckpoint {
 	return held
 }
 
-// rootChecker compares seals with the root of a log as the log is read.
+// rootChecker verifies checkpoints against a district's log while the log is being read. Each checkpoint holds the
+// Merkle root hash of the log's first N entries. After N calls of add, the checker compares the roots and sets that
+// checkpoint's logMatches.
 type rootChecker struct {
 	tree    merkle.Stream
-	pending []*heldCheckpoint // by size
+	pending []*heldCheckpoint // not reached yet, sorted by N
 }
 
 func newRootChecker(checkpoints []heldCheckpoint) *rootChecker {
@@ -101,11 +113,12 @@ func newRootChecker(checkpoints []heldCheckpoint) *rootChecker {
 	}
 	slices.SortFunc(r.pending, func(a, b *heldCheckpoint) int { return cmp.Compare(a.Log.N, b.Log.N) })
 
-	r.compare() // a seal may be of the empty log
+	r.compare() // a checkpoint may cover an empty log
 	return r
 }
 
-// add adds the next entry of the log.
+// add appends the next entry of the district's log to the Merkle tree, and verifies the checkpoints that end at this
+// entry.
 func (r *rootChecker) add(leaf *record.Leaf) {
 	if len(r.pending) > 0 {
 		r.tree.Append(leaf.TreeHash())
@@ -113,7 +126,8 @@ func (r *rootChecker) add(leaf *record.Leaf) {
 	}
 }
 
-// compare sets logMatches in the seals that cover exactly the entries added so far.
+// compare verifies the checkpoints that cover exactly the entries added so far. It sets logMatches in each to whether
+// the root hashes agree, and removes it from r.pending.
 func (r *rootChecker) compare() {
 	for len(r.pending) > 0 && r.pending[0].Log.N == r.tree.Size() {
 		reached := r.pending[0]
@@ -122,17 +136,20 @@ func (r *rootChecker) compare() {
 	}
 }
 
-// checkpointedTree is the log or the register, as seals cover it.
+// checkpointedTree describes one of the two logs that a checkpoint hashes: the district's log of journal entries, or
+// its configuration log. It lets auditTree check both logs with the same code.
 type checkpointedTree struct {
 	check auditview.Check
 	name  i18n.Text
 	size  int64
-	// read returns how much of the tree a seal covers, whether that is unchanged, and whether a
-	// restore explains its loss.
+	// read returns how many of the log's items a checkpoint covers, whether those items are unchanged, and whether a
+	// recorded database restore lost some of them.
 	read func(*heldCheckpoint) (size int64, matches, isLost bool)
 }
 
-// auditCheckpoints checks the district against its seals, and adds them to the verdict.
+// auditCheckpoints checks the district's logs against the checkpoints (signed hashes) that the auditor saved earlier,
+// to detect rewritten history. If they match, it records in a.cover how much of the history they prove. It must run
+// after auditLog.
 func (a *audit) auditCheckpoints() error {
 	if err := a.auditKeys(); err != nil {
 		return err
@@ -148,7 +165,8 @@ func (a *audit) auditCheckpoints() error {
 	return nil
 }
 
-// checkpointedLog returns the district's log as seals cover it. auditLog has compared the roots already.
+// checkpointedLog describes the district's log of journal entries for auditTree, which checks it against the saved
+// checkpoints. auditLog must already have compared the hashes and set logMatches.
 func (a *audit) checkpointedLog() *checkpointedTree {
 	read := func(held *heldCheckpoint) (size int64, matches, isLost bool) {
 		return held.Log.N, held.logMatches, held.lostLog > 0
@@ -156,8 +174,11 @@ func (a *audit) checkpointedLog() *checkpointedTree {
 	return &checkpointedTree{check: auditview.CheckCheckpointLog, name: i18n.T("the district log"), size: a.district.Log, read: read}
 }
 
-// checkpointedConfigLog returns the district's register as seals cover it. A seal must also name the epoch that was the latest
-// at its size.
+// checkpointedConfigLog prepares the district's configuration log for auditTree, which compares it with the checkpoints
+// (signed hashes) that the auditor saved.
+//
+// A checkpoint matches if its hash equals the Merkle root of the records that it covers. Each restore or relocation of
+// the database begins a new epoch, and the checkpoint must also name the last epoch in those records.
 func (a *audit) checkpointedConfigLog() *checkpointedTree {
 	var tree merkle.Tree
 	epoch := ""
@@ -178,7 +199,7 @@ func (a *audit) checkpointedConfigLog() *checkpointedTree {
 	return &checkpointedTree{check: auditview.CheckCheckpointConfigLog, name: i18n.T("the configuration log"), size: tree.Size(), read: read}
 }
 
-// auditKeys checks that all seals of the district are signed with the key of the first.
+// auditKeys checks that all the district's saved checkpoints (signed hashes of its logs) were signed with the same key.
 func (a *audit) auditKeys() error {
 	for _, s := range a.checkpoints {
 		if s.Key != a.checkpoints[0].Key {
@@ -190,8 +211,9 @@ func (a *audit) auditKeys() error {
 	return nil
 }
 
-// hasOtherKey reports whether the district would sign with another key than its seals have. An audit
-// copy lacks the secret, so that cannot be told of it.
+// hasOtherKey reports whether the auditor's checkpoints were signed with a different key from the one that this
+// district would use. If so, they may belong to another database. It returns false if it cannot tell, as for an audit
+// copy, which is a backup without the district's secret key.
 func (a *audit) hasOtherKey() bool {
 	if a.isAuditCopy || len(a.checkpoints) == 0 {
 		return false
@@ -204,12 +226,14 @@ func (a *audit) hasOtherKey() bool {
 	return again.Key != a.checkpoints[0].Key
 }
 
-// auditTree returns a discrepancy for the first seal that a tree contradicts. It says which entries that is about and,
-// as far as the seals show, when they changed.
+// auditTree checks one of the district's logs against the checkpoints (signed hashes) that the auditor saved. It
+// returns a discrepancy for the first checkpoint that does not match, unless a recorded database restore explains the
+// mismatch. The discrepancy says which positions of the log changed and, as far as the checkpoints show, when.
 func (a *audit) auditTree(tree *checkpointedTree) error {
-	// The change happened after the last seal that disagrees, and before the next one that agrees, if there is one.
+	// Find when the log was altered. A checkpoint that was made before the alteration disagrees with the log as it is
+	// now, and one that was made afterwards agrees. So it happened between lastBad and nextGood.
 	var firstBad, lastBad, nextGood *heldCheckpoint
-	var intact int64 // how much the last good seal before firstBad covers
+	var intact int64 // the size of the last good checkpoint before firstBad
 	for i := range a.checkpoints {
 		held := &a.checkpoints[i]
 		size, matches, isLost := tree.read(held)
@@ -230,7 +254,7 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 		return nil
 	}
 
-	// If the bad seal covers no more than the last good one, min keeps the range from beginning after its end.
+	// Use min so that the range cannot start after its end if the bad checkpoint covers no more than the last good one.
 	checkpointed, _, _ := tree.read(firstBad)
 	hasShrunk := checkpointed > tree.size
 	what := i18n.T("%v was changed somewhere from position %d to %d", tree.name, min(intact+1, checkpointed), checkpointed)
@@ -239,11 +263,12 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 	}
 	d := a.checkpointDiscrepancy(a.discrepancy("", 0, what), firstBad, lastBad, nextGood)
 
-	// The auditor may simply have used the wrong seals, so the message names those possibilities.
+	// The auditor may simply have used the wrong checkpoints, so mention those possibilities in the message.
 	if a.hasOtherKey() {
 		d.Message = i18n.T("%v; or the checkpoints belong to another database, since their signing key differs", d.Message)
 	}
-	// A copy may lack what was sealed after it was made. On a virtual clock, its date cannot rule that out.
+	// A copy of the database rightly lacks whatever was checkpointed after the copy was made. If the copy is on a
+	// virtual (simulated) clock, its date does not show when it was really made.
 	mayBeOlderCopy := a.isCopy && (a.isVirtual || a.dated.Before(firstBad.Received))
 	if hasShrunk && mayBeOlderCopy {
 		d.Message = i18n.T("%v, unless this copy of the database is older than the checkpoint; if so, leave out the checkpoints that are newer than the copy", d.Message)
@@ -252,8 +277,12 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 	return failed(tree.check, d)
 }
 
-// checkpointDiscrepancy adds to d the seal that disagrees, and the two between which the change happened.
-// before is nil if no later seal shows the change.
+// checkpointDiscrepancy adds to d the evidence that a log was tampered with, and returns d. It takes three of the
+// auditor's saved checkpoints (signed hashes of the log):
+//
+//   - disagrees is the checkpoint that contradicts the log.
+//   - after is the last checkpoint that is known to precede the tampering.
+//   - before is the first checkpoint that is known to follow it, or nil if there is none.
 func (a *audit) checkpointDiscrepancy(d *auditview.Discrepancy, disagrees, after, before *heldCheckpoint) *auditview.Discrepancy {
 	d.Checkpoint = &disagrees.Received
 	d.After = &after.Received
@@ -268,22 +297,24 @@ func (a *audit) checkpointDiscrepancy(d *auditview.Discrepancy, disagrees, after
 	return d
 }
 
-// minute formats an instant for a message.
+// minute formats t for a message, to the minute, in the district's time zone.
 func (a *audit) minute(t time.Time) string { return view.FormatTime(t, a.zone) }
 
-// addCover adds to a.cover how much of the district's history its seals prove. It does not check the seals itself.
+// addCover records in a.cover how much of the current district's history is proved by the auditor's checkpoints (signed
+// hashes of its logs). For example, it counts the entries that are newer than the last checkpoint. The checkpoints must
+// already have been verified.
 func (a *audit) addCover() {
 	var previous *heldCheckpoint
 	var checkpointedEntries int64
 	for i := range a.checkpoints {
 		held := &a.checkpoints[i]
-		// A restore has lost a part of what such a seal covers, so the seal does not count as proof.
+		// A checkpoint proves nothing if a restore has lost part of what it covers.
 		if held.lostLog > 0 || held.lostConfigLog > 0 {
 			continue
 		}
 
 		if previous == nil {
-			// The store as a whole is proved only since the last district got its first seal.
+			// The store as a whole is proved only from the time when every district had a checkpoint.
 			a.cover.Since = calendar.Later(a.cover.Since, held.Received)
 			a.cover.Zone = a.zone
 		} else {
@@ -295,7 +326,8 @@ func (a *audit) addCover() {
 		previous = held
 	}
 
-	// A district without a valid seal is named as such. The figures below qualify what seals prove, so it adds nothing.
+	// If the district has no valid checkpoint, just list its name. The figures below describe the limits of a proof,
+	// and here there is no proof.
 	if previous == nil {
 		a.cover.Uncheckpointed = append(a.cover.Uncheckpointed, a.district.Name)
 		return
@@ -304,7 +336,8 @@ func (a *audit) addCover() {
 	a.cover.Undated = a.cover.Undated || a.state.Virtual
 }
 
-// checkpointedAndLost returns how many sealed entries a restore has lost.
+// checkpointedAndLost returns how many journal entries a database restore lost, counting only entries that a saved
+// checkpoint covers. For example, if a checkpoint covers 120 entries and the restore kept 100, the result is 20.
 func (a *audit) checkpointedAndLost(restore configlog.Epoch) int64 {
 	var lost int64
 	for _, held := range a.checkpoints {
@@ -315,8 +348,12 @@ func (a *audit) checkpointedAndLost(restore configlog.Epoch) int64 {
 	return lost
 }
 
-// unchecked returns how many of the entries that survived a restore were sealed only by seals that it
-// has broken. The operator chooses what survives, so these may be others than were sealed.
+// unchecked returns how many journal entries survived a database restore but can no longer be verified. A checkpoint is
+// a hash of the first N entries, so it becomes useless if the restore lost any of them. The operator could then have
+// altered the surviving entries unnoticed.
+//
+// For example, checkpoints cover 80 and 120 entries, and the restore kept 100. Entries 81 to 100 cannot be verified, so
+// the result is 20.
 func (a *audit) unchecked(restore configlog.Epoch) int64 {
 	if a.checkpointedAndLost(restore) == 0 {
 		return 0
@@ -325,7 +362,7 @@ func (a *audit) unchecked(restore configlog.Epoch) int64 {
 	var checked int64
 	for _, held := range a.checkpoints {
 		if held.lostLog == restore.Record {
-			break // later seals may be of the new history
+			break // later checkpoints may cover the history after the restore
 		}
 		if held.logMatches {
 			checked = max(checked, held.Log.N)
@@ -334,14 +371,15 @@ func (a *audit) unchecked(restore configlog.Epoch) int64 {
 	return max(0, restore.Position-checked)
 }
 
-// auditCheckpointedDistricts checks that every district that has a seal is in the store. An audit copy may be of only one
-// district and its predecessors, so there a missing district is just a finding.
+// auditCheckpointedDistricts detects deleted districts. Every district for which the auditor saved a checkpoint must be
+// in the audited list. An audit copy (a backup made for an auditor) may deliberately hold only some districts, so there
+// a missing district is only a finding, not a discrepancy.
 func (a *audit) auditCheckpointedDistricts(audited []store.District) error {
 	if a.archive == nil {
 		return nil
 	}
 
-	// The districts that the archive does list are checked even if it fails to list them all.
+	// Check the districts that the archive does list, even if it fails to list them all.
 	checkpointed, listErr := a.archive.Districts()
 	why := i18n.T("the district has checkpoints, but is not in this database")
 	for _, name := range checkpointed {

@@ -13,15 +13,21 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// This file checks the classes that an entry has taken from elsewhere. Those of the case's own district need no check
-// here, because deciding the entry again reads them from its register.
+// A class is a category of districts, such as "remote", for which a procedure can set different time limits. This file
+// checks the classes that an entry took from a parent case or from another district. The classes of the case's own
+// district need no check here, because replaying the entry reads them from the configuration log.
 
-// classTolerance is how long before or after an entry its classes may have been in force. They are read before the
-// decision, and the commit does not notice if another district's register changes meanwhile.
+// classTolerance is how far the time of an entry may be from the time when another district had the classes (categories
+// such as "remote") that the entry records. The classes are read before the decision, and the commit does not notice if
+// they change in between.
 const classTolerance = time.Minute
 
-// auditClasses checks the classes of a request against its parent's journal, and those of a place against the register
-// of that district, as far as the store has these.
+// auditClasses verifies the classes that an entry records. A class is a category of districts, such as "remote". It can
+// select a longer time limit, so a forged class could hide lateness.
+//
+// A child case that was opened by a request must have the classes that its parent sent. If the entry's Place field
+// names another district, the entry must have that district's classes. The check is skipped if the store lacks the
+// parent or the other district.
 func (ca *caseAudit) auditClasses(entry *journal.Entry) error {
 	if entry.Opening != nil && ca.m.IsRequest() {
 		return ca.auditRequestClasses(entry)
@@ -37,16 +43,17 @@ func (ca *caseAudit) auditClasses(entry *journal.Entry) error {
 	return ca.classesDiffer(entry, place.Timeline.At(entry.At).Classes())
 }
 
-// auditRequestClasses checks that a request has the classes with which its parent asked.
+// auditRequestClasses verifies the first entry of a request, which is a child case that asks another office for work. A
+// request inherits its parent's classes: categories of districts, such as "remote", that can select a longer time
+// limit. The entry must record exactly the classes that the parent sent.
 func (ca *caseAudit) auditRequestClasses(entry *journal.Entry) error {
-	// There is nothing to check if the request records no class, and its procedure declares none whose omission could
-	// change a limit.
+	// If the request records no class and its procedure declares none, no time limit can be affected.
 	if len(entry.Classes) == 0 && len(ca.m.Classes) == 0 {
 		return nil
 	}
 
 	request, err := ca.readRequest(entry.Opening)
-	// Damage in the journal of another district is left to the audit of that district.
+	// Leave damage in another district's journal to the audit of that district.
 	_, isDamaged := errors.AsType[*auditview.Discrepancy](err)
 	if isDamaged && entry.Opening.Parent.District != ca.row.District {
 		return nil
@@ -60,13 +67,16 @@ func (ca *caseAudit) auditRequestClasses(entry *journal.Entry) error {
 	return ca.classesDiffer(entry, request.Classes)
 }
 
-// classesDiffer returns the discrepancy of an entry that should have recorded the classes want.
+// classesDiffer returns the discrepancy for an entry whose Classes field differs from want.
 func (ca *caseAudit) classesDiffer(entry *journal.Entry, want []string) error {
 	return ca.discrepancy(entry.Seq, canonical.Differs("classes", strings.Join(entry.Classes, " "), strings.Join(want, " ")))
 }
 
-// mayHaveHadClasses reports whether a district had exactly these classes within classTolerance of an instant, or may have
-// lost the records that would show it.
+// mayHaveHadClasses reports whether a journal entry can be right about another district's classes. A class is a
+// category of districts, such as "remote", that can select a longer time limit.
+//
+// The district must have had exactly those classes at some moment within classTolerance of the entry's time. The result
+// is also true if a later database restore may have lost the evidence.
 func mayHaveHadClasses(district *configlog.State, classes []string, at time.Time) bool {
 	isLaterLoss := func(epoch configlog.Epoch) bool { return epoch.Cause.IsLoss() && epoch.At.After(at) }
 	if slices.ContainsFunc(district.Epochs(), isLaterLoss) {
@@ -75,7 +85,7 @@ func mayHaveHadClasses(district *configlog.State, classes []string, at time.Time
 
 	instant := at.Add(-classTolerance)
 	if began := district.Timeline.NextChange(time.Time{}); !instant.After(began) {
-		instant = began.Add(calendar.Tick) // having no classes before it existed proves nothing
+		instant = began.Add(calendar.Tick) // skip the time before the district existed, when it had no classes
 	}
 	for !slices.Equal(district.Timeline.At(instant).Classes(), classes) {
 		next := district.Timeline.NextChange(instant)

@@ -10,25 +10,28 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// procedureCopy is the adoption of a procedure with a national code that the district had run under another name.
+// procedureCopy records that a district adopted a procedure with the same national procedure code as another of its
+// procedures. The new procedure may be a renamed copy with longer time limits.
 type procedureCopy struct {
 	adoption
-	original *procedure.Machine // the version that was last adopted under that name by then
+	original *procedure.Machine // the other procedure's latest adopted version at that time
 }
 
-// findCopies returns the copies among a district's adoptions, by procedure. A copy got a code that another procedure
-// had already. Procedures that got a code at the same instant are variants, and that code makes neither a copy of the
-// other. Copies matter because a district could otherwise lengthen a limit unseen, by adopting the same procedure under
-// a new name, which has no earlier version to compare with.
+// findCopies finds procedures that may be renamed copies of a district's other procedures. A procedure counts as a copy
+// if it was adopted with a national procedure code that was already in use in the district. Both maps are keyed by
+// procedure name.
+//
+// Without this check, a district could lengthen a time limit unnoticed by adopting the same procedure under a new name.
+// Procedures that got the same code at the same instant do not count as copies.
 func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
-	namesByCode := map[string][]string{}      // the procedures that have had a code
+	namesByCode := map[string][]string{}      // the procedures that have ever had each code
 	firstAdoption := map[[2]string]adoption{} // by procedure and code
 
-	// Names and codes are sorted, because the order of the copies decides which of them a verdict names.
+	// Sort the names and codes, because the order of the copies decides which of them the report names.
 	for _, name := range slices.Sorted(maps.Keys(adoptions)) {
 		for _, adopted := range adoptions[name] {
 			for code := range strings.SplitSeq(adopted.machine.Code, ", ") {
-				// A procedure without a code gives one empty string, which must not link it to others without one.
+				// A procedure without a code yields one empty string, which must not count as a shared code.
 				if code != "" && !slices.Contains(namesByCode[code], name) {
 					namesByCode[code] = append(namesByCode[code], name)
 					firstAdoption[[2]string{name, code}] = adopted
@@ -37,14 +40,15 @@ func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
 		}
 	}
 
-	// A procedure is a copy of each one that had the code in its latest version, when the procedure first got it.
+	// Take the moment when a procedure first got a code. The procedure is a copy of every other procedure whose latest
+	// version then had that code.
 	copies := map[string][]procedureCopy{}
 	for _, code := range slices.Sorted(maps.Keys(namesByCode)) {
 		for _, name := range namesByCode[code] {
 			adopted := firstAdoption[[2]string{name, code}]
 			for _, other := range namesByCode[code] {
-				// The other is no original if it had not been adopted before then, or did not have the code at that
-				// time. This also skips the procedure itself, whose earlier versions did not have the code.
+				// Skip a procedure that had not been adopted by then, or did not have the code. This also skips the
+				// procedure itself, whose earlier versions lacked the code.
 				original := adoptedBefore(adoptions[other], adopted)
 				if original == nil || !slices.Contains(strings.Split(original.Code, ", "), code) {
 					continue
@@ -58,7 +62,9 @@ func findCopies(adoptions map[string][]adoption) map[string][]procedureCopy {
 	return copies
 }
 
-// adoptedBefore returns the version of the last of the adoptions that is earlier than later, or nil.
+// adoptedBefore returns the procedure version that a district had most recently adopted when it made another adoption,
+// which is the second argument. Only strictly earlier adoptions count, and the result is nil if there is none. The
+// adoptions must be sorted by time.
 func adoptedBefore(adoptions []adoption, later adoption) *procedure.Machine {
 	for _, earlier := range slices.Backward(adoptions) {
 		if earlier.record.At.Before(later.record.At) {
@@ -68,8 +74,9 @@ func adoptedBefore(adoptions []adoption, later adoption) *procedure.Machine {
 	return nil
 }
 
-// copyActs returns the adoptions before the opening that made the case's procedure a copy whose limits may differ from
-// those of its original.
+// copyActs detects a district that may have lengthened a time limit by adopting a copy of a procedure under a new name;
+// see findCopies. If this case runs such a copy, copyActs returns the copy's adoption as an action for the audit to
+// examine. The caller tests whether the case would have been late under the original procedure.
 func (ca *caseAudit) copyActs() []act {
 	var acts []act
 	opening := &ca.entries[0]

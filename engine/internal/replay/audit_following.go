@@ -11,8 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// auditFollowing checks that the parent has sent every suspension, resumption and extension that a request records.
-// Otherwise an office could give itself time.
+// auditFollowing verifies the suspensions, resumptions and extensions that a child case claims to have received from
+// its parent. The parent's journal must show that it sent each of them. Otherwise the office that works on the child
+// could give itself more time.
 func (ca *caseAudit) auditFollowing() error {
 	for i := range ca.entries {
 		entry := &ca.entries[i]
@@ -31,15 +32,17 @@ func (ca *caseAudit) auditFollowing() error {
 	return nil
 }
 
-// isRefutedByParent reports whether the parent's journal shows that it has not sent the change that an entry records.
+// isRefutedByParent checks an entry of this child case which claims that the parent suspended, resumed or extended the
+// child's time limit. It reports whether the parent's journal disproves the claim. The result is false if the parent's
+// entry may be missing for an innocent reason, such as a database restore.
 func (ca *caseAudit) isRefutedByParent(recorded *journal.Entry) (bool, error) {
 	parent := ca.c.Parent
 	rows, err := ca.Rows([]store.Key{record.CaseKey(parent.District, parent.Case)})
 	if err != nil {
 		return false, ca.attribute(err, parent.Case, 1)
 	}
-	// In a change that comes from the parent, Child.Seq is the parent's entry that sent it. If the parent's journal is
-	// shorter, or is not here at all, that refutes the change unless this store may lack the entry.
+	// Child.Seq is the sequence number of the parent's entry that sent the change. A parent's journal that is shorter
+	// or absent disproves the change, unless there is a reason for this store to lack the entry.
 	if rows[0].Seq < recorded.Child.Seq {
 		return !ca.mayLackEntry(parent.District, recorded.At), nil
 	}
@@ -49,17 +52,21 @@ func (ca *caseAudit) isRefutedByParent(recorded *journal.Entry) (bool, error) {
 		return false, err
 	}
 	switch {
-	case sent == nil: // the entry is missing or cannot be decoded, which is left to the parent's own audit
+	case sent == nil: // missing or undecodable; the parent's own audit reports that
 		return false, nil
 	case sent.At.After(recorded.At):
-		// It is too late to have sent the change, but may have taken the seq of the real entry, which a restore lost.
+		// This entry is too late to have sent the change. But it may have reused the sequence number of the real entry,
+		// if a restore lost that.
 		return !ca.mayLackEntry(parent.District, recorded.At), nil
 	}
 	return !sendsChange(sent, ca.c.ID, recorded), nil
 }
 
-// mayLackEntry reports whether this store may lack an entry of a district that was delivered at an instant: the
-// district is kept in another database, or a restore has lost its work of that time.
+// mayLackEntry reports whether there is an innocent reason why this store lacks a journal entry of the given district.
+// The district may be kept in another database, or a restore may have lost the entry.
+//
+// It is called when a child case records a change from its parent, but the parent's entry for that change cannot be
+// found. The district is the parent's, and the time is when the child received the change.
 func (a *audit) mayLackEntry(district string, delivered time.Time) bool {
 	state := a.OtherConfigLog(district)
 	if state == nil || state.HasLeft() {
@@ -70,7 +77,9 @@ func (a *audit) mayLackEntry(district string, delivered time.Time) bool {
 	})
 }
 
-// sendsChange reports whether an entry of a parent sends a child the change that the child's entry records.
+// sendsChange reports whether a parent case really sent the change of time limit that its child recorded. It takes the
+// parent's entry, the child's case ID, and the child's entry. The kind of change and the due date must match, and the
+// child must not have backdated the change.
 func sendsChange(sent *journal.Entry, child string, recorded *journal.Entry) bool {
 	hasNotice := slices.ContainsFunc(sent.Notices, func(notice journal.ChildNotice) bool {
 		return notice.ID == child && notice.Change == recorded.Change()

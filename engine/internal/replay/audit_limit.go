@@ -14,33 +14,35 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// limitChanges holds the records of a district's register that may give cases more time. It is not changed once it is
-// built.
+// limitChanges holds the changes in a district's configuration log that may have given cases more time. It is read-only
+// once built, so that cases can be audited in parallel.
 type limitChanges struct {
-	calendars []calendarChange           // in the order of their records
-	adoptions map[string][]adoption      // likewise, by procedure
-	copies    map[string][]procedureCopy // by procedure
+	calendars []calendarChange           // oldest first
+	adoptions map[string][]adoption      // by procedure name, oldest first
+	copies    map[string][]procedureCopy // by procedure name
 }
 
-// calendarChange is a calendar that differs from the one before it or, if it is the first, from the auditor's.
+// calendarChange describes how a district's new calendar differs from its previous calendar. A district's first
+// calendar has no predecessor, so it is compared with the auditor's copy of a shared calendar, such as the national
+// one.
 type calendarChange struct {
 	record        *configlog.Record
 	before, after *calendar.Calendar
-	dates         []calendar.Date // that were open before, and have other hours after; sorted
+	dates         []calendar.Date // sorted dates that were open, and are now closed or have other hours
 	text          i18n.Text
-	isFirst       bool // before is the auditor's calendar
+	isFirst       bool // this is the first calendar, so before is the auditor's
 }
 
-// adoption is a record that put a version in force.
+// adoption is a configuration record by which a district put a version of a procedure in force.
 type adoption struct {
 	record  *configlog.Record
 	machine *procedure.Machine
 	text    i18n.Text
 }
 
-// newLimitChanges collects from the district's register the adoptions, the copies among them, and the changes of the
-// calendar. A calendar counts only if it changed an open day, because opening a closed one gives no case more time. The
-// first has no predecessor, so it is compared with referenceCalendar.
+// newLimitChanges scans the district's configuration log for changes that may have given cases more time. These are
+// adoptions of procedure versions, and new calendars that close a working day or change its hours. A calendar that only
+// adds working days is left out, because it gives no case more time.
 func (a *audit) newLimitChanges() limitChanges {
 	changes := limitChanges{adoptions: map[string][]adoption{}}
 	var before *calendar.Calendar
@@ -50,7 +52,7 @@ func (a *audit) newLimitChanges() limitChanges {
 		switch {
 		case isAdoption(rec):
 			machine := a.machines[a.versions[version{rec.Key, rec.Body}]]
-			if machine == nil { // one case is audited, and it does not use this procedure
+			if machine == nil { // an audit of a single case compiles only the procedures that it uses
 				continue
 			}
 			changes.adoptions[rec.Key] = append(changes.adoptions[rec.Key], adoption{
@@ -67,7 +69,8 @@ func (a *audit) newLimitChanges() limitChanges {
 			}
 
 			if dates := changedDates(before, after); len(dates) > 0 {
-				// Other regular hours change dates week after week, so a list of those would tell nothing.
+				// New regular hours affect dates in every week, so list the dates only if the regular hours are
+				// unchanged.
 				text := i18n.T("set a calendar with its own working hours and closed days")
 				if configlog.HasSameHours(before.Data(), after.Data()) {
 					text = describeDates(dates, after.DateOf(rec.At), a.zone, isFirst)
@@ -103,19 +106,19 @@ func describeAdoption(rec *configlog.Record, later []configlog.Record) i18n.Text
 	return text
 }
 
-// reportBackdatedHours adds the records that changed the office hours of open days that had begun. They can change the
-// working time of ended cases as well as running time limits, so they are listed whether or not a case would have been
-// late.
+// reportBackdatedHours adds a finding to the audit's result for each calendar that changed the regular office hours of
+// days which had already begun. Such a change can alter the working time of ended cases, so it is reported even if no
+// case would have been late without it.
 func (a *audit) reportBackdatedHours() {
 	for _, change := range a.limitChanges.calendars {
 		after := change.after.Data()
-		// The first calendar is compared with the auditor's, and has changed no hours that the district had.
+		// Skip the first calendar, because the district had no earlier hours to change.
 		if change.isFirst || configlog.HasSameHours(change.before.Data(), after) {
 			continue
 		}
 
-		// The same record may close the office on a past day, which is no change of its regular hours. first is
-		// negative if all the changed dates have a closure.
+		// Ignore dates with a closure. The same record may also close the office on a past day, which is not a change
+		// of regular hours.
 		hasNewHours := func(date calendar.Date) bool {
 			return !slices.ContainsFunc(after.Closures, func(c calendar.Closure) bool { return c.Date == date })
 		}
@@ -129,13 +132,18 @@ func (a *audit) reportBackdatedHours() {
 	}
 }
 
-// isAdoption reports whether a record puts a version in force. Its Key is then the procedure, and its Body the version.
+// isAdoption reports whether a configuration record puts a procedure version in force. If so, rec.Key is the
+// procedure's name and rec.Body is the version number.
 func isAdoption(rec *configlog.Record) bool {
 	return rec.Kind == string(organisation.ProcedureFact) && rec.Body != ""
 }
 
-// referenceCalendar returns the auditor's copy of the calendar on which a district's first is based. A district in
-// Viet Nam cannot escape the national calendar by bringing its own. If the auditor has none, it returns first.
+// referenceCalendar returns the calendar with which an audit compares a district's first calendar, to find added days
+// off. A district derives its calendar from a shared one, such as the national calendar. The result is the auditor's
+// own copy of that shared calendar.
+//
+// If the auditor has no such copy, the result is the national calendar for a district in Viet Nam. For any other
+// district it is the argument itself, so that no difference is found.
 func (a *audit) referenceCalendar(first *calendar.Calendar) *calendar.Calendar {
 	name, _, _ := strings.Cut(first.Name(), "+")
 	reference := a.SharedCalendar(name)
@@ -145,8 +153,11 @@ func (a *audit) referenceCalendar(first *calendar.Calendar) *calendar.Calendar {
 	return cmp.Or(reference, first)
 }
 
-// changedDates returns the dates that are open in before, and have other hours in after. Another zone, or
-// another rule for a due date that falls on a closed day, changes them all.
+// changedDates compares two calendars. It returns, in order, the working days of the old calendar that the new calendar
+// closes or gives different hours.
+//
+// Two settings affect every working day: the time zone, and whether a due date on a closed day rolls forward. If either
+// differs, all the working days are returned.
 func changedDates(before, after *calendar.Calendar) []calendar.Date {
 	was := before.Data()
 	is := after.Data()
@@ -165,14 +176,17 @@ func changedDates(before, after *calendar.Calendar) []calendar.Date {
 	return dates
 }
 
-// touches reports whether the change concerns a date from one instant to another.
+// touches reports whether the calendar change affects any date in the given period, including its first and last days.
 func (c *calendarChange) touches(from, to time.Time) bool {
 	i, _ := slices.BinarySearch(c.dates, c.before.DateOf(from))
 	return i < len(c.dates) && c.dates[i] <= c.before.DateOf(to)
 }
 
-// calendarWithout undoes the first of some changes. It returns the calendar before that change, with the closures and
-// hours of those others that can be applied to it.
+// calendarWithout returns the calendar that a district would have if changes[0] had never been made. The audit uses it
+// to test whether that change saved a case from being late.
+//
+// It starts from the calendar before that change, and applies the remaining changes in order. It skips any change that
+// would now give an invalid calendar.
 func calendarWithout(changes []*calendarChange) *calendar.Calendar {
 	cal := changes[0].before
 	for _, later := range changes[1:] {
@@ -185,11 +199,11 @@ func calendarWithout(changes []*calendarChange) *calendar.Calendar {
 	return cal
 }
 
-// applyTo returns a copy of cal with the closures and hours that the change brought. It fails if the result is no valid
-// calendar.
+// applyTo repeats this calendar change on another calendar. It returns a copy of cal with the closures and office hours
+// that the change introduced. It returns an error if the result is not a valid calendar.
 func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, error) {
-	// c.after also has the closures of earlier changes, including the one that the caller is undoing. So only those on
-	// the dates of this change are taken.
+	// Take only the closures on this change's dates. c.after also has the closures of earlier changes, including the
+	// change that the caller is undoing.
 	var overrides calendar.Overrides
 	for _, closure := range c.after.Data().Closures {
 		if _, isNew := slices.BinarySearch(c.dates, closure.Date); isNew {
@@ -205,22 +219,26 @@ func (c *calendarChange) applyTo(cal *calendar.Calendar) (*calendar.Calendar, er
 		return withClosures, nil
 	}
 
-	// Overrides could not add a working day to the week, so the calendar is built anew.
+	// Build a new calendar, because overrides cannot add a working day to the week.
 	data := withClosures.Data()
 	data.Sessions = c.after.Data().Sessions
 	withHours, err := calendar.New(data)
 	if err != nil {
 		return nil, err
 	}
-	// The new hours apply from their first day, and the days before keep those of cal.
+	// Apply the new hours from their first day. Earlier days keep the hours of cal.
 	return configlog.HoursChange{From: configlog.HoursBegan(c.after.Data()), IsStated: true}.Apply(cal, withHours)
 }
 
-// describeDates describes the sorted dates that a calendar has changed. today is when the calendar was recorded. Unless
-// it is the district's first (isFirst), the text says so if one of the dates had passed by then.
+// describeDates returns the audit message for a calendar that closed the office, wholly or partly, on some dates. The
+// dates must be sorted and not empty. The today parameter is the date on which the calendar was recorded. If any date
+// is earlier, the message points out that the closure was recorded in retrospect.
+//
+// Set isFirst for a district's first calendar. Past dates are then not pointed out, because the district had no cases
+// yet.
 func describeDates(dates []calendar.Date, today calendar.Date, zone calendar.Zone, isFirst bool) i18n.Text {
 	if i, _ := slices.BinarySearch(dates, today); isFirst && i < len(dates) {
-		dates = dates[i:] // the district had no cases before
+		dates = dates[i:] // drop past dates, when the district had no cases
 	}
 
 	var shown []string

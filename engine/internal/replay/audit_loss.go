@@ -8,26 +8,28 @@ import (
 	"github.com/motcua/motcua/engine/audit/auditview"
 )
 
-// noteLosses adds what each restore of the district has lost of its sealed history to the verdict.
+// noteLosses reports database restores that lost history of which the auditor has proof. The proof is a checkpoint, a
+// saved hash of the district's logs. Each such restore becomes an [auditview.Loss] in the audit's result.
 //
-// The code by which an auditor accepts a restore derives from the hash of its record. The id of the epoch would not do,
-// because the operator can give it to a later restore as well.
+// The auditor can accept a Loss by entering its code. The code is derived from the hash of the restore's configuration
+// record. The restore's ID would not be safe, because the operator could reuse it for a later restore.
 func (a *audit) noteLosses() {
 	for _, epoch := range a.state.Epochs() {
 		lostEntries := a.checkpointedAndLost(epoch)
 		var lostRecords int64
 		for _, held := range a.checkpoints {
-			// The restore's own record has taken the position of the first one that was lost.
+			// Count the lost records of the configuration log. The restore's own record has taken the position of the
+			// first lost one, so they run from epoch.Record to the end of the checkpoint.
 			if held.lostConfigLog == epoch.Record {
 				lostRecords = max(lostRecords, held.ConfigLog.N-epoch.Record+1)
 			}
 		}
-		if lostEntries+lostRecords == 0 { // as after a move, or a restore that has lost only unsealed work
+		if lostEntries+lostRecords == 0 { // a relocation, or a restore that lost nothing checkpointed
 			continue
 		}
 
-		// Epochs with the same id are merged into one loss, whose code then covers all their records. The engine draws
-		// a new id for each epoch of each district, so the epochs that it has written are not merged.
+		// Merge restores with the same ID into one loss, whose code covers all their records. The engine generates a
+		// new ID for each restore of each district, so its own restores are never merged.
 		i := slices.IndexFunc(a.verdict.Losses, func(loss auditview.Loss) bool { return loss.Epoch == epoch.ID })
 		if i < 0 {
 			i = len(a.verdict.Losses)

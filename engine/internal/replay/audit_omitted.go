@@ -7,8 +7,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// goOnAfter keeps the first discrepancy for the verdict, so that the other cases can still be reported. It returns err
-// if the audit must stop, and otherwise nil.
+// goOnAfter lets an audit continue after a discrepancy, so that it can still report on the other cases. If err is a
+// discrepancy, goOnAfter marks the district as failed, saves the discrepancy if it is the first, and returns nil.
+//
+// It returns err if the audit must stop. That happens if the store could not be read, or if concurrent writes have
+// spoilt this audit and it will be run again.
 func (a *audit) goOnAfter(err error) error {
 	discrepancy, isDiscrepancy := errors.AsType[*auditview.Discrepancy](err)
 	isFurtherDamage := a.verdict.FirstDiscrepancy != nil && errors.Is(err, store.ErrCorrupt)
@@ -27,10 +30,11 @@ func (a *audit) goOnAfter(err error) error {
 	return nil
 }
 
-// noteFirstDiscrepancy makes a discrepancy the verdict.
+// noteFirstDiscrepancy records the discrepancy that fails the audit. It removes the details if they could reveal a
+// confidential case to a caller who is not an auditor.
 func (a *audit) noteFirstDiscrepancy(discrepancy *auditview.Discrepancy) {
-	// Damage can name a case whose procedure is not known: in its row or opening, in the log, or from a relative.
-	// That case may be confidential, so only one that is known not to be is named to every caller.
+	// A discrepancy can name a case whose procedure is unknown, as when its row or first entry is damaged. That case
+	// might be confidential, so name it only if it is known not to be.
 	mayNameConfidential := discrepancy.Case != "" && discrepancy.Case != a.failedPublicCase
 	if mayNameConfidential && a.HidesConfidential() {
 		discrepancy = a.hiddenDiscrepancy()
@@ -38,8 +42,11 @@ func (a *audit) noteFirstDiscrepancy(discrepancy *auditview.Discrepancy) {
 	a.verdict.FirstDiscrepancy = discrepancy
 }
 
-// noteOmitted counts the cases that the report on a district with a discrepancy leaves out. Only the log knows of a
-// case whose row is lost or cannot be read.
+// noteOmitted counts the district's cases that are missing from the audit's statistics because they are damaged, and
+// adds the count to a.verdict.Omitted. It is called if the district has a discrepancy.
+//
+// A case whose row is lost was never audited, so noteOmitted also counts how many cases the district's log says were
+// opened.
 func (a *audit) noteOmitted() error {
 	var opened int64
 	for rec, err := range a.Log(a.district.Name, 0) {

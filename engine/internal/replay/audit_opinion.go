@@ -12,17 +12,20 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// auditRequest checks the opening of a child case against what must have preceded it: the consent of this district if
-// another one sent it, or else, for an opinion or a run of steps, the request in its parent's journal. An opinion is a
-// child case in which an office is asked to agree or object. Its askers are the officers who may not give it because
-// they asked for it. No other case has any.
+// auditRequest checks that a child case was properly requested. It takes the case's first entry.
+//
+// If the parent is in another district, this district must have agreed to accept cases from there. Within one district,
+// a child that was asked for an opinion or for some steps must match a request in the parent's journal.
+//
+// Some fields of the first entry are allowed only in an opinion, so auditRequest also checks that other cases lack
+// them.
 func (ca *caseAudit) auditRequest(entry *journal.Entry) error {
 	opening := entry.Opening
 	if !ca.m.IsOpinion() && len(opening.Askers) > 0 {
 		return ca.discrepancy(entry.Seq, askersDiffer(opening.Askers, nil))
 	}
-	// AtDesk marks an opinion that stays in its parent's district, where the desk records the office's answer. Its time
-	// is charged to no unit, so a false mark would hide an office's lateness.
+	// AtDesk marks an opinion that the parent's own front desk enters on behalf of the other office. The opinion's time
+	// is then charged to no unit, so a false AtDesk would hide an office's lateness.
 	isFromElsewhere := opening.Parent.Case != "" && opening.Parent.District != opening.District
 	if opening.AtDesk != "" && (isFromElsewhere || !ca.m.IsOpinion()) {
 		return ca.discrepancy(entry.Seq, canonical.Differs("at_desk", string(opening.AtDesk), ""))
@@ -31,7 +34,7 @@ func (ca *caseAudit) auditRequest(entry *journal.Entry) error {
 	if isFromElsewhere {
 		return ca.auditConsent(entry)
 	}
-	// A case without a parent, or a child with a written procedure, has no askers, AtDesk or AskedUnit to compare.
+	// Any other case, such as a child with its own procedure file, has no Askers, AtDesk or AskedUnit to compare.
 	if !ca.m.IsRequest() {
 		return nil
 	}
@@ -51,9 +54,11 @@ func (ca *caseAudit) auditRequest(entry *journal.Entry) error {
 		return ca.discrepancy(entry.Seq, canonical.Differs("unit", opening.AskedUnit, request.Unit))
 	}
 
-	// An asker of the form "district:id" is kept if that district is of this one's lineage. This register names the
-	// districts that this one continues. But once it is continued itself, the lineage also has the others that merged
-	// into its successor, which are in the successor's register. A difference in the askers then proves nothing.
+	// Askers are the officers who asked for an opinion, and so may not give it. The child copies them from the parent's
+	// request. It keeps an asker from another district ("district:id") only if that district has merged with this one.
+	//
+	// If this district was itself absorbed, its own configuration log does not list all the merged districts. The
+	// expected askers are then unknown, so accept a difference.
 	org := ca.state.Timeline.At(entry.At)
 	isOfOtherDistrict := func(asker string) bool { return strings.Contains(asker, ":") }
 	mayHaveMerged := org.ContinuedBy() != "" && slices.ContainsFunc(request.Askers, isOfOtherDistrict)
@@ -65,13 +70,17 @@ func (ca *caseAudit) auditRequest(entry *journal.Entry) error {
 	return nil
 }
 
-// askersDiffer describes an opening that names the wrong askers.
+// askersDiffer returns the message for a case whose first entry has the wrong list of Askers.
 func askersDiffer(got, want []string) i18n.Text {
 	return canonical.Differs("askers", strings.Join(got, " "), strings.Join(want, " "))
 }
 
-// auditConsent checks that the district consented to the one that sent it a child case, when it opened that case. If
-// the sender's organisation of that time is not known, it can check only that the district consented to somebody.
+// auditConsent verifies a child case whose parent is in another district. When the child was opened, this district must
+// have agreed to accept cases from the parent's district. A district agrees by joining the same province, by listing
+// the sender in its Answers, or by merging with the sender.
+//
+// If the configuration of the parent's district is unavailable, auditConsent checks only that this district had some
+// province, list or merger.
 func (ca *caseAudit) auditConsent(entry *journal.Entry) error {
 	org := ca.state.Timeline.At(entry.At)
 	sender := entry.Opening.Parent.District
@@ -87,9 +96,9 @@ func (ca *caseAudit) auditConsent(entry *journal.Entry) error {
 	return nil
 }
 
-// lineageAt returns the register that names the lineage of another district at an instant: its own, or that of the
-// district that continued it then. It returns nil if that register is not at hand, or may have lost records of that
-// time.
+// lineageAt returns the configuration that shows which districts were merged with the given district at the given time.
+// That is the district's own configuration or, if another district had absorbed it, the absorbing district's. It
+// returns nil if the configuration is not in this store, or if a later restore may have lost some of its records.
 func (a *audit) lineageAt(district string, at time.Time) *configlog.State {
 	isIntact := func(state *configlog.State) bool {
 		return state != nil && state.LossBefore(configlog.EndOfLog).At.Before(at)
@@ -108,7 +117,8 @@ func (a *audit) lineageAt(district string, at time.Time) *configlog.State {
 	return state
 }
 
-// readRequest returns the request for a child from its parent's journal, or nil.
+// readRequest searches the parent's journal for the request that created a child case, given the child's opening. It
+// returns nil if the parent is not in the store or has no such request.
 func (ca *caseAudit) readRequest(child *journal.Opening) (*journal.ChildRequest, error) {
 	parent := child.Parent
 	key, err := record.Key(parent.District, parent.Case)
@@ -122,7 +132,7 @@ func (ca *caseAudit) readRequest(child *journal.Opening) (*journal.ChildRequest,
 		}
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			// The damage is in the parent's journal, so the discrepancy names the parent and not this case.
+			// The damage is in the parent's journal, so name the parent instead of this case.
 			return nil, ca.audit.discrepancy(parent.Case, rec.Seq, canonical.Unreadable(err))
 		}
 

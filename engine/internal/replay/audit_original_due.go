@@ -18,8 +18,13 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// noteOriginalDue counts the first promise of the case and its buck-passing, if it was received in the audit's period.
-// A voided case counts too, or a void would hide it. A confidential one is in no figure, but may have to be explained.
+// noteOriginalDue adds the case to the audit's statistics on meeting the original due date, which is the first date
+// given to the applicant. It also adds the case to the statistics on buck-passing (sending a case on instead of working
+// on it). A voided (cancelled) case is included, so that voiding cannot hide lateness. Both statistics omit
+// confidential cases.
+//
+// The case is also listed for the report if it is on time only because of postponements that nobody outside the office
+// confirmed. noteOriginalDue does nothing for a case that was received outside the audit's period.
 func (ca *caseAudit) noteOriginalDue() {
 	if !ca.isOfPeriod() {
 		return
@@ -35,7 +40,8 @@ func (ca *caseAudit) noteOriginalDue() {
 	if status := ca.history.CountedOriginalDue(); status != "" && !ca.m.Confidential && !ca.isCountedAcrossVoid() {
 		ca.figures.OriginalDues[status]++
 	}
-	// The sample keeps every case, because a receiver can take time on its own word too.
+	// List the case even if it was not counted above, for example because it is confidential or was transferred. The
+	// district that receives a transferred case can also postpone the due date without confirmation.
 	if promise.Status != casefile.OriginalDueUnconfirmed {
 		return
 	}
@@ -48,11 +54,15 @@ func (ca *caseAudit) noteOriginalDue() {
 	}
 }
 
-// isCountedAcrossVoid reports whether the case's first promise counts in its replacement, or in the case that it
-// replaces. The two share one promise. A late void keeps it, or a replacement with a longer limit would hide the
-// lateness.
+// isCountedAcrossVoid reports whether this case's application is already counted elsewhere in the statistics on
+// original due dates. The original due date is the first date that the applicant was given.
+//
+// When a case is voided (cancelled as a mistake) and replaced, two cases exist for one application, and only one may
+// count. If the voided case was already late, it counts, so that a replacement with a longer time limit cannot hide the
+// lateness. Otherwise the replacement counts.
 func (ca *caseAudit) isCountedAcrossVoid() bool {
-	// The promise of such a case is kept on paper, and uncountingActs lists its void.
+	// This is an old paper case that was entered when already overdue, and then voided. It is handled on paper again,
+	// so its due date is tracked there. uncountingActs reports the void.
 	isReplaced := ca.replacement != finding.NotReplaced
 	if !isReplaced && ca.c.WentBackToPaper(ca.history.Calendar) {
 		return true
@@ -65,7 +75,9 @@ func (ca *caseAudit) isCountedAcrossVoid() bool {
 	return isReplaced && !ca.c.HasMissedLimit()
 }
 
-// notePassing keeps the buck-passing of the case for countPassing.
+// notePassing appends the case to ca.passed if it shows buck-passing, which means that somebody sent the case on
+// instead of working on it. It also records which districts are to blame. countPassing adds up the list at the end of
+// the audit.
 func (ca *caseAudit) notePassing() {
 	isBuckPassing := func(indicator string) bool { return finding.FamilyOf(indicator) == finding.BuckPassing }
 	if !slices.ContainsFunc(strings.Fields(ca.summary.Found), isBuckPassing) {
@@ -76,7 +88,9 @@ func (ca *caseAudit) notePassing() {
 	ca.passed = append(ca.passed, record.NewPassing(ca.history.Calendar.DateOf(ca.c.CountsFrom()), passers))
 }
 
-// countPassing adds buck-passing to the figures. It follows all districts, because a case may name any of them.
+// countPassing totals the cases in which the audit found buck-passing (sending a case on instead of working on it). It
+// counts them overall, and for each district that is to blame. It must run after all districts have been audited,
+// because one district can be to blame for another district's case.
 func (a *audit) countPassing() {
 	count := func(standing record.ExplanationStatus, unexplained, explained *int64) {
 		switch standing {
@@ -96,7 +110,8 @@ func (a *audit) countPassing() {
 	}
 }
 
-// figuresOf returns the row of a district in the verdict. It adds one if the district was not audited.
+// figuresOf returns a pointer to a district's statistics in the audit's result. It appends an empty row if the district
+// has none, as when the district was not audited.
 func (a *audit) figuresOf(district string) *auditview.AuditFigures {
 	i := slices.IndexFunc(a.verdict.Figures, func(f auditview.AuditFigures) bool { return f.District == district })
 	if i < 0 {
@@ -107,7 +122,8 @@ func (a *audit) figuresOf(district string) *auditview.AuditFigures {
 	return &a.verdict.Figures[i]
 }
 
-// isOfPeriod reports whether the case was received in the audit's period, or the audit has none.
+// isOfPeriod reports whether the case was received in the period that the audit's statistics cover. It returns true if
+// no valid period was given.
 func (ca *caseAudit) isOfPeriod() bool {
 	if ca.verdict.Period == "" {
 		return true
@@ -117,7 +133,9 @@ func (ca *caseAudit) isOfPeriod() bool {
 	return !isValid || (first <= received && received <= last)
 }
 
-// reportOriginalDues adds one finding with all the district's cases whose first promise is unconfirmed.
+// reportOriginalDues adds a finding to the audit's result that lists the cases which are on time only because the
+// office says so. For example, a case missed the due date that the applicant was first given. The office had postponed
+// that date, but nobody else confirmed the postponement. No finding is added if the district has no such cases.
 func (a *audit) reportOriginalDues() {
 	all := &a.unconfirmed
 	if all.count == 0 {
@@ -134,11 +152,16 @@ func (a *audit) reportOriginalDues() {
 	a.reportTally(auditview.CheckOriginalDue, all, message)
 }
 
-// cutOffMinutes is how long after a cut-off an application may have been held back until then.
+// cutOffMinutes is the length of the suspicious period after a daily cut-off time, from which applications count as
+// received on the next day. An application entered in this period may have been held back deliberately.
 const cutOffMinutes = 30
 
-// cutOffActs returns the opening of a punctual case that an officer entered just after a cut-off, if the case needed
-// the day that this gained. Its first promise cannot show that, because the first due date includes the day.
+// cutOffActs detects an application that an officer may have held back to gain a day. An application entered after the
+// daily cut-off time counts from the next day.
+//
+// It returns the case's opening, for the audit to report, if an officer entered it less than cutOffMinutes after the
+// cut-off and the case is on time only because of the extra day. With a cut-off at 15:00, for example, an opening at
+// 15:10 may be reported.
 func (ca *caseAudit) cutOffActs() []act {
 	opening := &ca.entries[0]
 	if !opening.ByOfficer() || ca.history.Case.HasMissedLimit() {
@@ -157,7 +180,7 @@ func (ca *caseAudit) cutOffActs() []act {
 		}
 
 		due, _, err := cal.Due(limit, cutOff.Add(-calendar.Tick), nil)
-		if err != nil { // the calendar does not cover those days, so it proves no gain
+		if err != nil { // outside the calendar's range, so no gain can be shown
 			continue
 		}
 		if cmp.Or(ca.history.Resolved, ca.state.KnownUntil(ca.now)).After(due) {
@@ -168,8 +191,9 @@ func (ca *caseAudit) cutOffActs() []act {
 	return nil
 }
 
-// continuingActs returns the opening of a case that continues one which was just granted, perhaps before the work was
-// done. Its first promise cannot show that, because a grant passes none on.
+// continuingActs detects an office that may have granted an application before finishing the work, and then opened a
+// new case to get a new time limit. The sign is that this case is linked to a recently granted case of the same
+// procedure. If so, continuingActs returns this case's opening, for the audit to report.
 func (ca *caseAudit) continuingActs() []act {
 	opening := &ca.entries[0]
 	if !ca.c.Predecessor.ContinuesGrant(ca.history.Calendar, opening.At) {
@@ -179,7 +203,9 @@ func (ca *caseAudit) continuingActs() []act {
 	return []act{evidenceAct(auditview.CheckReceipt, opening, opening.Actor, what)}
 }
 
-// childActs returns the time that a child has gained on its office's word. A child has no first promise to show that.
+// childActs checks whether this is a child case whose office extended its own time limit, with no confirmation from
+// anybody else. If so, it returns that extension for the audit to report. Other cases do not need this check, because
+// reportOriginalDues covers them.
 func (ca *caseAudit) childActs() []act {
 	gain := ca.history.TimeGainedAsChild()
 	if gain == 0 {
@@ -189,8 +215,11 @@ func (ca *caseAudit) childActs() []act {
 	return []act{{actKey: actKey{check: auditview.CheckOwnWord, what: what}, at: ca.c.Opened, gain: gain}}
 }
 
-// correctionActs returns the corrections that may have given a step more time, which no first promise shows. It leaves
-// out a case that is listed for its first promise anyway.
+// correctionActs returns the corrections of this case's data that may have lengthened a time limit. The caller tests
+// whether the case would have been late without each one.
+//
+// It returns nil if the case is on time only because of postponements that nobody outside the office confirmed. The
+// audit reports such a case anyway; see reportOriginalDues.
 func (ca *caseAudit) correctionActs() []act {
 	var acts []act
 	isReadByRules := func(fieldValue journal.FieldValue) bool { return ca.m.Reads(fieldValue.Name) }
@@ -203,7 +232,9 @@ func (ca *caseAudit) correctionActs() []act {
 
 		undo := func(assumptions *decider.Assumptions) {
 			assumptions.Without = append(assumptions.Without, entry.Seq)
-			assumptions.Machine = ca.m // so that the old values also choose the limits that started later
+			// Name the version, so that the old values also choose the limits of timers that started after the
+			// correction.
+			assumptions.Machine = ca.m
 		}
 		if slices.ContainsFunc(entry.Data, isReadByRules) || entry.AllowsMoreTime() {
 			acts = append(acts, entryAct(auditview.CheckCorrection, entry, entry.Correction.By, textCorrected, undo))
@@ -212,14 +243,20 @@ func (ca *caseAudit) correctionActs() []act {
 	return acts
 }
 
-// uncountingActs returns the corrections that took recorded lateness out of the on-time rate.
+// uncountingActs returns the actions that stopped this case from counting as late in the district's on-time rate, for
+// the audit to report. There are three kinds:
+//
+//   - A late case was voided (cancelled as a mistake) as a duplicate.
+//   - An old paper case was entered when it was already overdue, and was then voided.
+//   - A case was reopened, and that undid its lateness.
 func (ca *caseAudit) uncountingActs() []act {
 	var acts []act
 	isLate := ca.history.Case.HasMissedLimit()
 	for i := range ca.entries {
 		switch entry := &ca.entries[i]; entry.Kind {
 		case journal.Voided:
-			// These two leave the rate at once. Any other late case counts until it is replaced.
+			// Only these two kinds of void remove a late case from the rate at once. Any other voided case still counts
+			// until a new case replaces it.
 			switch {
 			case ca.c.IsDuplicate() && isLate:
 				void := entryAct(auditview.CheckCorrection, entry, entry.Correction.By, textVoidedAsDuplicate, nil)
@@ -230,7 +267,8 @@ func (ca *caseAudit) uncountingActs() []act {
 			}
 
 		case journal.Reopened:
-			// The reopening has cancelled the entry that made the case late, and the case has not become late again.
+			// Report a reopening that cancelled the entry which made the case late, unless the case has become late
+			// again.
 			restored := ca.history.Entries[entry.TakesBack-1].Before
 			undoesLateness := ca.history.Entries[i].Before.HasMissedLimit() && !restored.HasMissedLimit()
 			if undoesLateness && !isLate {

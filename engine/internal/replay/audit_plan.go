@@ -12,8 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// auditPlans checks that the plans, which are the scheduled changes of a district, are those to which the register
-// commits, unless the register has grown since it was read. An audit copy has no plans.
+// auditPlans checks the district's plans (scheduled configuration changes) against their hashes in the configuration
+// log. It returns a discrepancy for the first plan that is missing or altered. It skips an audit copy, which is a
+// backup for auditors and contains no plans.
 func (a *audit) auditPlans() error {
 	if a.isAuditCopy {
 		return nil
@@ -27,7 +28,7 @@ func (a *audit) auditPlans() error {
 		return nil
 	}
 
-	// In a live store, the plans may be newer than the register that was audited.
+	// In a store that is in use, the plans may be newer than the audited configuration log. Ignore the mismatch if so.
 	hasGrown, err := a.HasConfigLogGrown(a.district.Name)
 	if err != nil {
 		return a.attribute(err, "", 0)
@@ -40,8 +41,11 @@ func (a *audit) auditPlans() error {
 	return a.discrepancy("", 0, i18n.T("the change scheduled for %s is missing, or does not match the configuration log", date))
 }
 
-// damagedPlans returns the ids of the district's damaged plans, and of the altered plans that its register has
-// recorded for districts which do not exist yet. The latter may be missing, as they are from a copy of one district.
+// damagedPlans returns the IDs of the plans (scheduled configuration changes) that do not match their hashes in the
+// district's configuration log.
+//
+// A district can also schedule a plan for another district that does not exist yet. Such a plan counts as damaged if it
+// was altered. It may be missing, however, because a backup of a single district omits it.
 func (a *audit) damagedPlans() ([]string, error) {
 	items, err := a.Plans(a.district.Name)
 	if err != nil {
@@ -49,13 +53,13 @@ func (a *audit) damagedPlans() ([]string, error) {
 	}
 	damaged := a.state.DamagedPlans(kv.Values(items))
 
-	// The keys are sorted, so that auditPlans names the same plan every time.
+	// Sort the keys, so that auditPlans names the same plan every time.
 	schedule := a.state.Schedule()
 	for _, key := range slices.Sorted(maps.Keys(schedule)) {
 		district, id, _ := strings.Cut(key, "/")
 		digest := schedule[key].Digest
 		isScheduled := digest != ""
-		// DamagedPlans has checked the district's own plans, and one that is no longer scheduled has no digest.
+		// DamagedPlans has checked the district's own plans. A plan that is no longer scheduled has no digest to check.
 		if district == a.district.Name || !isScheduled {
 			continue
 		}
@@ -68,7 +72,7 @@ func (a *audit) damagedPlans() ([]string, error) {
 			continue
 		}
 
-		// A district has a secret once it exists. From then on, its own register commits to its plans.
+		// Use the secret to test whether the district exists. If it does, its own configuration log covers its plans.
 		_, err = a.Secret(district)
 		switch {
 		case errors.Is(err, store.ErrNotFound):

@@ -14,11 +14,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// auditPrivate checks each private value against the commitment of the same name in the journal. A commitment is a
-// salted hash, which lets the value be stored outside the hash chain, and be erased. Search values have no commitment,
-// and are left to auditSearchValues.
+// auditPrivate verifies the case's personal values, uploaded files and search keys. Personal values are stored outside
+// the journal so that they can be erased; the journal holds only a commitment (salted hash) of each.
+//
+// A value that does not match its commitment is a discrepancy. A value that is missing without explanation is saved in
+// ca.lostValue, and reported at the end of the audit.
 func (ca *caseAudit) auditPrivate() error {
-	// The mark of an audit copy excuses any missing value, so a store that has values must not bear it.
+	// Being an audit copy (a backup without personal data) excuses every missing value, so a store that has values must
+	// not claim to be one.
 	values := ca.stored.Private
 	if ca.isAuditCopy && len(values) > 0 {
 		return ca.discrepancy(values[0].Seq, i18n.T("an audit copy must contain no personal data, but this copy contains some"))
@@ -30,8 +33,8 @@ func (ca *caseAudit) auditPrivate() error {
 			continue
 		}
 
-		// An erasure deletes the row, but one that lacks its salt or its content counts as absent too. It is not marked
-		// as present, so auditAbsent finds it. A row to which no entry commits is a discrepancy even if it is empty.
+		// Erasure deletes the row, but treat a row without its salt or content as absent too, and leave it to
+		// auditAbsent. A row that no entry records is a discrepancy even if it is empty.
 		commitment, isRecorded := ca.commitments[value.Seq][value.Name]
 		isErased := len(value.Salt) == 0 || len(value.Value) == 0
 		if isRecorded && isErased {
@@ -50,20 +53,23 @@ func (ca *caseAudit) auditPrivate() error {
 	if err := ca.auditAbsent(present); err != nil {
 		return err
 	}
-	// A missing value must be reported as such, and not by the search values that it has left behind.
+	// Skip the search keys if a value is lost. Its leftover keys would be reported instead of the loss itself.
 	if ca.lostValue != nil {
 		return nil
 	}
 	return ca.auditSearchValues(values)
 }
 
-// matchesCommitment reports whether a salt and a value are those from which a commitment was made.
+// matchesCommitment reports whether commitment, a salted hash from the journal, was computed from salt and value.
 func matchesCommitment(commitment journal.Commitment, salt, value []byte) bool {
-	// record.Commitment pads or truncates the salt, so one of another length could give the same hash.
+	// Check the salt's length, because record.Commitment pads or truncates it, so a different salt could give the same
+	// hash.
 	return len(salt) == len(record.Salt(nil)) && record.Commitment(salt, value) == commitment
 }
 
-// auditAbsent counts the values that the entries commit to but that are not present, and notes the first lost one.
+// auditAbsent finds the personal values whose salted hashes are in the case's journal, but which are not stored. The
+// present parameter holds the hashes of the stored values. It counts the missing values by cause in ca.absent, and
+// saves the first unexplained one in ca.lostValue.
 func (ca *caseAudit) auditAbsent(present map[journal.Commitment]bool) error {
 	isChild := ca.c.Parent.Case != ""
 	for _, seq := range slices.Sorted(maps.Keys(ca.commitments)) {
@@ -88,20 +94,23 @@ func (ca *caseAudit) auditAbsent(present map[journal.Commitment]bool) error {
 	return nil
 }
 
-// absence says why a case lacks a private value.
+// absence is the reason why a personal value that a case's journal refers to is not stored.
 type absence int
 
 const (
 	valueLost     absence = iota // nothing explains it
-	valueErased                  // in the case, or by the relative that would have sent it
-	valueWithheld                // an audit copy leaves all values out
-	valueUntraced                // the journal of the relative that would have sent it cannot be read here
+	valueErased                  // erased in this case, or in the parent or child that sent it
+	valueWithheld                // the store is a backup made without personal data
+	valueUntraced                // the journal of the case that sent it cannot be read
 	numAbsences
 )
 
-// explainAbsence says why the case lacks a value. A relative sends the commitment even if it has erased the value, and
-// only its own journal records that. So the value is traced back through the cases that passed it on. No other erasure
-// counts, or a request could excuse a loss in its parent or in a sibling.
+// explainAbsence determines why a personal value of the case is not stored, for example because it was erased. The
+// value is identified by its salted hash in the journal.
+//
+// The value may have come from a parent or child case that had already erased it. Only the sender's journal then
+// records the erasure, so explainAbsence traces the value back through its senders. Erasures in any other case do not
+// count, or a child could excuse a loss in its parent or a sibling.
 func (ca *caseAudit) explainAbsence(value journal.Commitment) (absence, error) {
 	if erasureOf(ca.entries, value) != nil {
 		return valueErased, nil
@@ -111,7 +120,7 @@ func (ca *caseAudit) explainAbsence(value journal.Commitment) (absence, error) {
 	}
 
 	entries := ca.entries
-	visited := map[string]bool{ca.id: true} // forged journals may name each other
+	visited := map[string]bool{ca.id: true} // forged journals could form a cycle
 	for {
 		sender, arrival := senderOf(entries, value)
 		if arrival == nil || visited[sender.Case] {
@@ -127,7 +136,8 @@ func (ca *caseAudit) explainAbsence(value journal.Commitment) (absence, error) {
 			return valueUntraced, nil
 		}
 
-		// A parent's erasure also covers the copies that it has already sent, but a child's does not.
+		// When a parent erases a value, the erasure also covers the copies that its children already have. A child's
+		// erasure does not cover the parent's copy, so it counts only if it happened by the time the value arrived.
 		erasure := erasureOf(entries, value)
 		if erasure != nil && (arrival.Actor == journal.Parent || !erasure.At.After(arrival.At)) {
 			return valueErased, nil
@@ -135,7 +145,8 @@ func (ca *caseAudit) explainAbsence(value journal.Commitment) (absence, error) {
 	}
 }
 
-// erasureOf returns the first entry that records the erasure of a value, or nil.
+// erasureOf returns the first entry that records the erasure of the personal value with the given salted hash, or nil
+// if there is none.
 func erasureOf(entries []journal.Entry, value journal.Commitment) *journal.Entry {
 	namesValue := func(document journal.Document) bool { return document.Commitment == value }
 	for i := range entries {
@@ -146,8 +157,12 @@ func erasureOf(entries []journal.Entry, value journal.Commitment) *journal.Entry
 	return nil
 }
 
-// senderOf returns the parent or child from which a journal first got a value, and the entry that brought it. The
-// entry is nil if the value came from neither. A transfer does not count, because it sends no erased value.
+// senderOf finds the parent or child case from which a case first got a personal value. It takes the receiving case's
+// journal and the value's salted hash. It returns the sender, and the entry that brought the value. The entry is nil if
+// no parent or child sent the value.
+//
+// The audit uses it to look for the erasure of a missing value in the sender's journal. A transfer between districts is
+// ignored, because it never passes on the hash of an erased value.
 func senderOf(entries []journal.Entry, value journal.Commitment) (journal.CaseRef, *journal.Entry) {
 	var parent journal.CaseRef
 	children := map[string]journal.CaseRef{}
@@ -180,8 +195,8 @@ func commitsTo(entry *journal.Entry, value journal.Commitment) bool {
 	return slices.ContainsFunc(slices.Sorted(maps.Keys(commitments)), hasValue)
 }
 
-// readableJournal returns the entries of a relative. There are none if the store lacks the case, or if its journal is
-// damaged, which its own audit reports.
+// readableJournal returns the decoded journal of a parent or child case. It returns nil and no error if the store lacks
+// the case or an entry is corrupt. The other case's own audit reports such damage.
 func (ca *caseAudit) readableJournal(relative journal.CaseRef) ([]journal.Entry, error) {
 	row, err := ca.rowOfRelative(relative, 1)
 	if err != nil {
@@ -208,16 +223,20 @@ func (ca *caseAudit) readableJournal(relative journal.CaseRef) ([]journal.Entry,
 	return entries, nil
 }
 
-// auditAttachment compares the files of a document, if available, with the digests that were handed in. It does nothing
-// for a value that is not a document. A document whose value is not a list of files is a discrepancy.
+// auditAttachment checks that the uploaded files of a document have not changed since they were submitted. A document
+// is stored as a personal value that lists its files and their hashes. The commitment is the salted hash of that value
+// in the journal. Personal values that are not documents are ignored.
+//
+// A changed file is a discrepancy. A missing file is passed to auditGoneFile. An intact document is counted in
+// ca.intactFiles.
 func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment journal.Commitment) error {
 	inEntry, isDocument := ca.attachments[commitment]
 	if !isDocument {
 		return nil
 	}
 
-	// The entry has the commitment to each file, under which its bytes are stored. The private list must give the same
-	// commitments, or the digests that are compared below would be those of other files than the entry names.
+	// The entry records the commitment under which each file is stored. The private list must give the same
+	// commitments, or the loop below would verify different files from those that the entry names.
 	files, public, isList := record.DecodeFiles(value.Value)
 	matches := isList && public == inEntry
 	lacksFile := false
@@ -245,9 +264,10 @@ func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment journa
 	return nil
 }
 
-// auditGoneFile adds a document that lacks a file to ca.lostFiles, unless the file is meant to be gone.
+// auditGoneFile decides whether a missing file of a submitted document counts as lost. If so, it adds the document to
+// ca.lostFiles. The file is not lost if the document was erased, or if the audit was given no access to uploaded files.
 func (ca *caseAudit) auditGoneFile(value store.PrivateValue, commitment journal.Commitment) error {
-	if !ca.HasAttachments() { // an auditor who was not given the attachments cannot tell that one is lost
+	if !ca.HasAttachments() {
 		return nil
 	}
 
@@ -261,17 +281,19 @@ func (ca *caseAudit) auditGoneFile(value store.PrivateValue, commitment journal.
 	return nil
 }
 
-// isForSearch reports whether a private value is derived from others, so that a search finds its case.
+// isForSearch reports whether p is a search key. Search keys are stored with a case's personal values, but are derived
+// from other data so that a search can find the case.
 func isForSearch(p store.PrivateValue) bool {
 	return p.Name == store.HandleName || strings.HasPrefix(p.Name, store.SearchPrefix)
 }
 
-// auditSearchValues compares the stored values by which a search finds the case with those that it should have. A
-// missing one would hide the case from a search, and from the check for a repeated application.
+// auditSearchValues checks that the case has exactly the search keys that follow from its data. The values parameter
+// holds the case's stored personal values and search keys. A missing key would hide the case from searches, and from
+// the check for repeated applications.
 func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 	unmatched := ca.deriveSearchValues(values)
 	for _, stored := range values {
-		// A search value without content counts as absent. If the case should have it, it stays in unmatched.
+		// Treat an empty search key as absent. If the case should have the key, it stays in unmatched.
 		isErased := len(stored.Value) == 0
 		if !isForSearch(stored) || isErased {
 			continue
@@ -280,7 +302,7 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 		i := slices.IndexFunc(unmatched, func(want store.PrivateValue) bool {
 			return want.Seq == stored.Seq && want.Name == stored.Name && bytes.Equal(want.Value, stored.Value)
 		})
-		if i < 0 || len(stored.Salt) > 0 { // a search value has no salt
+		if i < 0 || len(stored.Salt) > 0 { // a search key has no salt
 			return ca.wrongSearchValue(stored)
 		}
 		unmatched = slices.Delete(unmatched, i, i+1)
@@ -293,16 +315,17 @@ func (ca *caseAudit) auditSearchValues(values []store.PrivateValue) error {
 	return nil
 }
 
-// deriveSearchValues returns the search values that follow from the entries and from the other private values. They
-// include the handle, a keyed hash of the applicant.
+// deriveSearchValues computes the search keys (the index records by which searches find a case) that this case should
+// have. It derives them from the journal and the given personal values. One of the keys is the handle, a keyed hash of
+// the applicant's identity.
 func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.PrivateValue {
-	// An audit copy has no private values at all, not even the search values of public fields.
+	// An audit copy stores no personal values and no search keys, not even the keys of public fields.
 	var derived []store.PrivateValue
 	if !ca.isAuditCopy {
 		derived = ca.fieldValues
 	}
 
-	// The values are sorted by seq, and auditPrivate has found the entry of each.
+	// The loop relies on the values being sorted by Seq, and on auditPrivate having found an entry for each.
 	rest := slices.DeleteFunc(slices.Clone(values), isForSearch)
 	machine := ca.m
 	for i := range ca.entries {
@@ -319,9 +342,8 @@ func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.Pri
 		rest = rest[n:]
 	}
 
-	// A child's opening commits to the applicant too, but the value and its handle are stored with the parent. So even
-	// if a copy of the value turns up under the child, no handle is expected there. Nor is one expected for a value
-	// without content, which counts as erased.
+	// Expect no handle for a child case, because the applicant and the handle are stored with the parent. Expect none
+	// for an empty value either, which counts as erased.
 	isChild := ca.c.Parent.Case != ""
 	for _, value := range values {
 		if value.Name == record.ApplicantName && len(value.Value) > 0 && !isChild {
@@ -332,13 +354,14 @@ func (ca *caseAudit) deriveSearchValues(values []store.PrivateValue) []store.Pri
 	return derived
 }
 
-// wrongSearchValue reports a value that would make a search find the wrong case.
+// wrongSearchValue returns the discrepancy for a stored search key that does not follow from the case's data.
 func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 	return ca.discrepancy(p.Seq, i18n.T("the search key %q does not match the case's data", p.Name))
 }
 
-// noteMissing counts the case's absent values, its documents whose files are intact, and those that have lost a file.
-// It also notes the case if it has lost its texts. It is not called for a hidden case.
+// noteMissing adds to the audit's totals what this case lacks: personal values, uploaded files, and its procedure's
+// display texts. It also counts the case's intact documents. Do not call it for a confidential case that the report
+// must not reveal.
 func (ca *caseAudit) noteMissing() {
 	ca.verdict.Erased += ca.absent[valueErased]
 	ca.verdict.Withheld += ca.absent[valueWithheld]
@@ -357,8 +380,9 @@ func (ca *caseAudit) noteMissing() {
 	}
 }
 
-// reportMissing reports the values, files and texts that are gone. They remove evidence, but a move or a restore can
-// lose them too.
+// reportMissing adds findings to the audit's result for evidence that the district lacks: personal values, uploaded
+// files, and the display texts of procedures. These gaps are not discrepancies, because relocating or restoring a
+// database can also cause them. A missing file still keeps the result from being OK.
 func (a *audit) reportMissing() {
 	if values := &a.untraced; values.count > 0 {
 		message := i18n.T("personal values that are missing, and came from cases that cannot be read here (ask the sending office whether it had erased them): %d%s",
@@ -379,12 +403,13 @@ func (a *audit) reportMissing() {
 	}
 }
 
-// auditMissingValues reports the first value that is missing without an erasure. That waits until the end, because
-// the journal of its case is sound, and so still counts in the figures and the fingerprint.
+// auditMissingValues returns the discrepancy for the first personal value that is missing without a recorded erasure,
+// or nil if there is none. It runs at the end of the audit, so that the case, whose journal is valid, still counts in
+// the statistics and the fingerprint.
 func (a *audit) auditMissingValues() error {
 	if a.firstLostValue == nil {
 		return nil
 	}
-	a.failedPublicCase = a.firstLostValue.Case // empty if the case is hidden
+	a.failedPublicCase = a.firstLostValue.Case // "" if the case is confidential and hidden
 	return a.firstLostValue
 }

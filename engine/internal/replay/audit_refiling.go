@@ -15,12 +15,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// refilingActs returns an act for each similar case that this case may repeat without being linked to it, if the lack
-// of a link could have helped the office. The acts name no officer, because an honest refiling looks the same.
+// refilingActs detects an application that may have been filed again without a link to its earlier case. That can hide
+// lateness, or another office's objection.
 //
-// It reads the similar cases as they are now, so it also finds a case that was ended after this one was opened.
+// When a case is opened, the engine records which existing cases resemble it. refilingActs examines those cases in
+// their current state. It returns an action for the audit to report wherever the office could have gained by the
+// refiling. No officer is named, because an honest refiling looks the same.
 func (ca *caseAudit) refilingActs() ([]act, error) {
-	if ca.c.IsDuplicate() { // nobody worked on the matter under this case's due date
+	if ca.c.IsDuplicate() { // voided as a duplicate, so its due date was never used
 		return nil, nil
 	}
 	rows, err := ca.rowsOfSimilar()
@@ -30,7 +32,7 @@ func (ca *caseAudit) refilingActs() ([]act, error) {
 
 	var acts []act
 	for _, row := range rows {
-		if row.Seq == 0 || row.Outcome == string(procedure.Done) { // most were granted, so spare their journals
+		if row.Seq == 0 || row.Outcome == string(procedure.Done) { // most were granted, so avoid reading their journals
 			continue
 		}
 
@@ -51,8 +53,9 @@ func (ca *caseAudit) refilingActs() ([]act, error) {
 	return acts, nil
 }
 
-// rowsOfSimilar looks up the ids of Opening.Similar in the case's district and in those that it continues. It returns
-// a row for each id and district, which is zero if the case is not there.
+// rowsOfSimilar returns the rows of the cases that resembled this case when it was opened. It looks up each ID in the
+// case's district, and in every district that was merged into it. There is one row per ID and district, which is zero
+// if the case is not there.
 func (ca *caseAudit) rowsOfSimilar() ([]store.Row, error) {
 	ids := ca.entries[0].Opening.Similar
 	if len(ids) == 0 {
@@ -66,20 +69,22 @@ func (ca *caseAudit) rowsOfSimilar() ([]store.Row, error) {
 		}
 	}
 	rows, err := ca.Rows(keys)
-	if errors.Is(err, store.ErrCorrupt) { // the audit of the damaged case reports that, and fails
+	if errors.Is(err, store.ErrCorrupt) { // the damaged case's own audit reports that
 		return nil, nil
 	}
 	return rows, err
 }
 
-// gainsByRepeating reports whether an office would have gained time, or got rid of an objection, by ending a similar
-// case and entering the same matter as this case.
+// gainsByRepeating reports whether the office would have gained by ending a similar case without granting it, and
+// entering the application again as this case. The office gains if it gets more time, or gets rid of another office's
+// objection.
 //
-// For example, a case is due on Friday 6 March and is withdrawn on the 5th. A new case that is settled on the 6th has
-// gained nothing. A new case that is settled on Monday the 9th, or is still unsettled then, has gained time.
+// For example, a case is due on Friday 6 March and is withdrawn on the 5th. If the new case is finished on the 6th, the
+// office has gained nothing. If the new case is still unfinished on Monday the 9th, the office has gained time.
 func (ca *caseAudit) gainsByRepeating(similar *casefile.PredecessorBuilder) bool {
 	earlier := similar.Case()
-	ending := similar.Predecessor(earlier.Procedure) // its Outcome includes a refusal that nobody has collected yet
+	// Unlike earlier.Outcome, ending.Outcome is also set for a refusal that the applicant has not collected yet.
+	ending := similar.Predecessor(earlier.Procedure)
 	if ending.Outcome == "" || ending.Outcome == procedure.Done || earlier.IsTransferred() {
 		return false
 	}

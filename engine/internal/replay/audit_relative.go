@@ -17,21 +17,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// This file checks what a journal says of other cases, its predecessor and its children, against their own journals.
+// This file checks what a journal says about related cases (an earlier case, the parent and the children) against those
+// cases' own journals.
 
-// auditPredecessor checks an opening's description of an earlier case against that case's journal. The earlier case is
-// either the one that it follows, or a namesake, which only the applicant's name links to it. It also sets
-// ca.earlier.
+// auditPredecessor verifies a case that repeats, replaces or continues an earlier case. Such a case's first entry holds
+// a snapshot of the earlier case. The snapshot must agree with the earlier case's journal.
+//
+// If the two cases are linked by [journal.Opening.Follows], auditPredecessor also saves the earlier case in ca.earlier,
+// as it was at the time of the snapshot.
 func (ca *caseAudit) auditPredecessor(entry *journal.Entry) error {
 	opening := entry.Opening
 
-	// This much needs no earlier journal. An origin gives the holder of another case's receipt access to this case.
+	// Origin identifies the application's first case, whose receipt also gives access to this case. A forged Origin
+	// would thus give access to the holder of another receipt. Only a transferred case or the replacement of a voided
+	// case may have one.
 	followsVoided := opening.Follows != "" && opening.Predecessor.Outcome == procedure.Cancelled
 	if opening.Origin != (journal.Origin{}) && !entry.OpensSuccessor() && !followsVoided {
 		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
 	}
 
-	// A child follows no case, but it inherits the officers who are excluded from its parent.
+	// A child case has no earlier case, so its snapshot should be empty. But it reuses the field Excluded for the
+	// officers who are barred from its parent, so allow that field.
 	var none journal.Predecessor
 	if opening.Parent.Case != "" {
 		none.Excluded = opening.Predecessor.Excluded
@@ -50,12 +56,14 @@ func (ca *caseAudit) auditPredecessor(entry *journal.Entry) error {
 		return err
 	}
 
-	// A namesake may be another person, whose objections bypassingActs must not read.
+	// Do not set ca.earlier for a namesake, a case that only had the same applicant's name. It may be another person's
+	// case, whose objections bypassingActs must not read.
 	if opening.Follows != "" {
 		ca.earlier = past.Case()
 	}
 
-	// A forged opening may be dated before the district's first calendar. auditEditions has not checked that yet.
+	// cal is nil if a forged opening is dated before the district's first calendar. auditEditions has not checked that
+	// yet.
 	cal := ca.state.CalendarAt(entry.At)
 	if cal == nil || !past.Matches(entry, cal) {
 		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
@@ -63,8 +71,10 @@ func (ca *caseAudit) auditPredecessor(entry *journal.Entry) error {
 	return nil
 }
 
-// auditPredecessorElsewhere is auditPredecessor for an earlier case of another district. It checks nothing unless the
-// store has that journal intact, so that each district can be audited alone.
+// auditPredecessorElsewhere verifies a case that continues a case from another district, as after a transfer. Such a
+// case's first entry holds a snapshot of the earlier case. The snapshot must agree with the earlier case's journal.
+//
+// The check is skipped if that journal is missing or damaged, so that each district can be audited alone.
 func (ca *caseAudit) auditPredecessorElsewhere(entry *journal.Entry) error {
 	recorded := &entry.Opening.Predecessor
 	previous := recorded.Previous()
@@ -82,7 +92,7 @@ func (ca *caseAudit) auditPredecessorElsewhere(entry *journal.Entry) error {
 	if state == nil || earlier.Seq < recorded.Seq {
 		return nil
 	}
-	// After a restore, other entries may have taken the place of those that the opening describes.
+	// After a restore, new entries may have replaced those that the snapshot describes.
 	if earlier.At.After(entry.At) && state.Epoch().At.After(entry.At) {
 		return nil
 	}
@@ -95,8 +105,9 @@ func (ca *caseAudit) auditPredecessorElsewhere(entry *journal.Entry) error {
 	return nil
 }
 
-// readPredecessor reads the journal of an earlier case, up to the entry seq. The case may be in this district, or in
-// one that this district continues after a merger.
+// readPredecessor reconstructs the state of an earlier case, such as one that the audited case repeats, as it was just
+// after entry number seq. It looks for the case in this district, and in the districts that were merged into it. If the
+// case is not found, the returned builder is empty.
 func (ca *caseAudit) readPredecessor(id string, seq int64) (*casefile.PredecessorBuilder, error) {
 	past := &casefile.PredecessorBuilder{}
 	lineage := append([]string{ca.row.District}, ca.state.Timeline.Latest().Continues()...)
@@ -108,7 +119,9 @@ func (ca *caseAudit) readPredecessor(id string, seq int64) (*casefile.Predecesso
 	return past, nil
 }
 
-// feedPredecessor feeds past with the journal of a case up to the entry seq, if that case is in district.
+// feedPredecessor reconstructs an earlier state of another case, for example the case that the audited case repeats. It
+// replays that case's journal into the builder, up to and including entry number seq. If the district has no case with
+// the given ID, it leaves the builder unchanged and returns nil.
 func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district, id string, seq int64) error {
 	row, err := ca.rowOfRelative(journal.CaseRef{Case: id, District: district}, 1)
 	if err != nil {
@@ -130,7 +143,7 @@ func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district
 			break
 		}
 
-		// Damage here is a discrepancy of the earlier case, and not of this one.
+		// Attribute damage here to the earlier case, not to the case being audited.
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			return ca.audit.discrepancy(id, rec.Seq, canonical.Unreadable(err))
@@ -142,9 +155,9 @@ func (ca *caseAudit) feedPredecessor(past *casefile.PredecessorBuilder, district
 	return nil
 }
 
-// auditGivenLimit checks that an opening has the time limit with which its parent requested it. A case without a parent
-// must have none. The replay takes the limit from the opening, and so would not notice a forged one. The limit is not
-// checked if this store lacks the request.
+// auditGivenLimit checks that a child case was opened with the time limit that its parent requested, and that a case
+// without a parent was given no such limit. The replay takes the limit from the case's first entry, and so would not
+// notice a forged limit. The check is skipped if the store lacks the parent's request.
 func (ca *caseAudit) auditGivenLimit(entry *journal.Entry) error {
 	opening := entry.Opening
 
@@ -162,8 +175,8 @@ func (ca *caseAudit) auditGivenLimit(entry *journal.Entry) error {
 		if err != nil {
 			return err
 		}
-		// A restore of the parent's district may have lost the request. Within one district, auditRequest reports an
-		// opinion or a run of steps that was never asked for.
+		// A restore of the parent's district may have lost the request. If both cases are in one district, auditRequest
+		// reports an opinion or steps that were never requested.
 		if request == nil {
 			return nil
 		}
@@ -179,7 +192,8 @@ func (ca *caseAudit) auditGivenLimit(entry *journal.Entry) error {
 	return nil
 }
 
-// auditChildNumbers checks that the numbers of the case's children derive from its own.
+// auditChildNumbers checks that each child case's number is this case's number followed by the child's ordinal. For
+// example, the second child of "H29.12-261201-0001" must be "H29.12-261201-0001.2".
 func (ca *caseAudit) auditChildNumbers() error {
 	for i := range ca.c.Children {
 		child := &ca.c.Children[i]
@@ -188,20 +202,20 @@ func (ca *caseAudit) auditChildNumbers() error {
 			return err
 		}
 
-		// A child that is not stored has no number to check. It may not be open yet, or be in another database.
+		// Skip a child that is not stored. It may not have been opened yet, or may be in another database.
 		want := ca.row.Number.Part(i + 1)
 		isStored := row.Seq > 0
 		if !isStored || row.Number == want {
 			continue
 		}
 
-		// A restore may have lost other children of this case. So that no number is issued twice, a child that is
-		// opened afterwards has the epoch's mark in its number.
+		// A restore may have lost other children of this case. A child that is opened afterwards has an extra tag in
+		// its number, so that no number is issued twice. Accept that form too.
 		isMarked := slices.ContainsFunc(ca.state.Epochs(), func(epoch configlog.Epoch) bool {
 			return row.Number == store.Number{Series: want.Series + epoch.ChildMark(ca.c.Opened), Count: want.Count}
 		})
 		if !isMarked {
-			// The wrong number is in the child's row, so the discrepancy names the child and its district.
+			// The wrong number is in the child's row, so name the child and its district.
 			d := ca.audit.discrepancy(child.ID, 1, canonical.Differs("number", row.Number, want))
 			d.District = row.District
 			return d
@@ -210,13 +224,14 @@ func (ca *caseAudit) auditChildNumbers() error {
 	return nil
 }
 
-// rowOfChild returns the row of a child, which is zero if this store does not have the child. A malformed id is a
-// discrepancy at the parent's entry seq.
+// rowOfChild returns the stored row of a child case, or a zero row if the store lacks the child. A malformed child ID
+// is reported as a discrepancy at entry number seq of the parent.
 func (ca *caseAudit) rowOfChild(child *casefile.Child, seq int64) (*store.Row, error) {
 	return ca.rowOfRelative(journal.CaseRef{Case: child.ID, District: child.District}, seq)
 }
 
-// rowOfRelative is rowOfChild for a child or the parent.
+// rowOfRelative returns the stored row of a related case, such as the parent or a child, or a zero row if the store
+// lacks that case. A malformed ID is reported as a discrepancy at entry number seq of the audited case.
 func (ca *caseAudit) rowOfRelative(relative journal.CaseRef, seq int64) (*store.Row, error) {
 	key, err := record.Key(cmp.Or(relative.District, ca.row.District), relative.Case)
 	if err != nil {
@@ -230,8 +245,9 @@ func (ca *caseAudit) rowOfRelative(relative journal.CaseRef, seq int64) (*store.
 	return &rows[0], nil
 }
 
-// auditSilence checks that the case and its children agree on whether a child ended in silence, which means that its
-// office did not answer in time. It skips a child whose ending endingOf does not find.
+// auditSilence checks how this case recorded the endings of its child cases. A child ends in silence if the office that
+// was asked does not answer in time. The two journals must agree on whether that happened. A child is skipped if its
+// final entry is not available, as when it is in another database.
 func (ca *caseAudit) auditSilence() error {
 	for i := range ca.entries {
 		entry := &ca.entries[i]
@@ -246,8 +262,8 @@ func (ca *caseAudit) auditSilence() error {
 		if ending == nil {
 			continue
 		}
-		// Followed counts the parent's suspensions, resumptions and extensions that had reached the child. The silence
-		// of an opinion does not count if it had missed one, so that number must agree too.
+		// Also compare Followed, the number of the parent's suspensions, resumptions and extensions that had reached
+		// the child. An office's silence does not count if the child had missed one of those.
 		if ending.IsSilence != entry.IsSilence || ending.Child.Followed != entry.Child.Followed {
 			return ca.discrepancy(entry.Seq, i18n.T("this entry and the child case disagree on whether the child case ended because no answer came in time"))
 		}
@@ -255,15 +271,16 @@ func (ca *caseAudit) auditSilence() error {
 	return nil
 }
 
-// endingOf returns the entry of a child that its parent's ChildEnded entry reports. It returns nil if it does not find
-// that entry intact: the child may be in another database, or a restore may have lost the entry.
+// endingOf returns the entry that ended a child case, from the child's own journal. The childEnded parameter is the
+// parent's entry that records this ending. The result is nil if the child's entry is missing or does not match, as when
+// the child is in another database or a restore lost the entry.
 func (ca *caseAudit) endingOf(child *casefile.Child, childEnded *journal.Entry) (*journal.Entry, error) {
 	row, err := ca.rowOfChild(child, childEnded.Seq)
 	if err != nil {
 		return nil, err
 	}
-	// The parent's entry names no seq if the child could never be opened. The row is behind that seq if the child is
-	// not in this store, or if a restore has lost its ending.
+	// reported.Seq is 0 if the child could never be opened. row.Seq is less than reported.Seq if the child is not in
+	// this store, or if a restore has lost its ending.
 	reported := childEnded.Child
 	if reported.Seq == 0 || row.Seq < reported.Seq {
 		return nil, nil
@@ -274,15 +291,15 @@ func (ca *caseAudit) endingOf(child *casefile.Child, childEnded *journal.Entry) 
 		return nil, err
 	}
 
-	// After a restore, another entry may have taken the seq of the one that was reported.
+	// After a restore, a different entry may have the reported sequence number.
 	if ending == nil || ending.To != reported.State || !ending.EffectiveAt().Equal(reported.EndedAt) {
 		return nil, nil
 	}
 	return ending, nil
 }
 
-// entryOfRelative returns an entry of the parent or of a child, whose row is given. It returns nil if it does not find
-// that entry intact.
+// entryOfRelative returns entry number seq from the journal of the parent or child case that row identifies. It returns
+// nil if that entry is missing or cannot be decoded.
 func (ca *caseAudit) entryOfRelative(row *store.Row, seq int64) (*journal.Entry, error) {
 	for rec, err := range ca.Journal(record.KeyOf(row)) {
 		if err != nil {
@@ -294,7 +311,7 @@ func (ca *caseAudit) entryOfRelative(row *store.Row, seq int64) (*journal.Entry,
 
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			break // the relative's own audit reports the damage
+			break // the other case's own audit reports the damage
 		}
 		return &entry, nil
 	}

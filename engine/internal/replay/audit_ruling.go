@@ -14,8 +14,12 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// checkRuling checks the ruling of the next entry against the spans that the case had then, as the engine did. It
-// leaves the result in the input for the decision, and adds an allowed ruling to those that the verdict must list.
+// checkRuling repeats the engine's permission check for a ruling, which is a unit head's decision to excuse a delay or
+// charge it to a unit. Call it before replaying the ruling's entry, because the check depends on who had held the case
+// until then.
+//
+// If the ruling was not allowed, checkRuling sets input.Refusal, which makes the replay fail. Otherwise it adds the
+// ruling to ca.rulings for the audit's report.
 func (ca *caseAudit) checkRuling(entry *journal.Entry, input *decider.RulingInput) error {
 	past, err := history.Of(ca.state, ca.m, ca.entries, entry.At, ca.former...)
 	if err != nil {
@@ -25,8 +29,8 @@ func (ca *caseAudit) checkRuling(entry *journal.Entry, input *decider.RulingInpu
 		return ca.attribute(err, ca.id, entry.Seq)
 	}
 
-	// A wait for a request in another district counts as one for an outside body while that district is not in the
-	// database. No journal says whether it was there at the time, so either answer may have been the engine's.
+	// Time spent waiting for another district is attributed to an outside body if that district is not in the database.
+	// No journal records whether it was there at the time, so accept the ruling if either assumption allows it.
 	var before *attribution.Breakdown
 	for _, isElsewhere := range []bool{false, true} {
 		setElsewhere(past, isElsewhere)
@@ -37,20 +41,23 @@ func (ca *caseAudit) checkRuling(entry *journal.Entry, input *decider.RulingInpu
 		}
 	}
 	if input.Refusal != nil {
-		return nil // the decision fails with it
+		return nil // the caller's replay fails with input.Refusal
 	}
 
 	ca.rulings = append(ca.rulings, checkedRuling{seq: entry.Seq, isOwn: before.IsOnOwnTime(entry.Actor, entry.Ruling)})
 	return nil
 }
 
-// checkedRuling is a ruling or a revocation whose author had the right to it.
+// checkedRuling identifies a journal entry with a valid ruling (a unit head's decision to excuse a delay or charge it
+// to a unit), or with the revocation of a ruling.
 type checkedRuling struct {
 	seq   int64
-	isOwn bool // it is about the time of its author or of their unit
+	isOwn bool // the ruling concerns the time of its author or of their unit
 }
 
-// rulingActs returns the rulings and the revocations. It needs the whole journal, which may erase a reason later.
+// rulingActs returns the case's rulings and their revocations, for the audit to report. A ruling is a unit head's
+// decision to excuse a delay or charge it to a unit. Call rulingActs after the whole journal has been replayed, because
+// a later entry may erase a ruling's reason.
 func (ca *caseAudit) rulingActs() []act {
 	var acts []act
 	for _, ruling := range ca.rulings {
@@ -70,7 +77,11 @@ func (ca *caseAudit) rulingActs() []act {
 	return acts
 }
 
-// overrunMovedBy returns how much of the case's excess would be another party's without a ruling or a revocation.
+// overrunMovedBy returns how much delay a ruling shifted between parties. The entry parameter holds the ruling (a unit
+// head's decision to excuse or reassign a delay) or its revocation.
+//
+// It compares the delay charged to each party with and without the entry. For example, if an officer would be charged 5
+// hours without the ruling and is charged 2 with it, the result is 3 hours.
 func (ca *caseAudit) overrunMovedBy(entry *journal.Entry) (moved time.Duration) {
 	charged := map[attribution.Party]time.Duration{}
 	for _, row := range ca.breakdown.Rows {
@@ -89,7 +100,12 @@ func (ca *caseAudit) overrunMovedBy(entry *journal.Entry) (moved time.Duration) 
 	return moved
 }
 
-// setElsewhere says of all requests that a case has sent to other districts whether the database lacks them.
+// setElsewhere changes a case's history to assume that other districts are in another database (if isElsewhere is
+// true), or in this one. It sets the IsElsewhere field of each child case that was sent to another district. If the
+// case replaces a voided case, that case's children are changed too.
+//
+// The assumption affects who is charged with a delay. No journal records which was true at the time, so checkRuling
+// tries both.
 func setElsewhere(h *history.History, isElsewhere bool) {
 	for _, id := range slices.Sorted(maps.Keys(h.Relatives)) {
 		relative := h.Relatives[id]
@@ -99,13 +115,15 @@ func setElsewhere(h *history.History, isElsewhere bool) {
 		case child != nil && child.District != h.Case.District:
 			relative.IsElsewhere = isElsewhere
 			h.Relatives[id] = relative
-		case child == nil && relative.History != nil: // the voided case, whose waits the replacement begins with
+		case child == nil && relative.History != nil: // the voided case that h replaces
 			setElsewhere(relative.History, isElsewhere)
 		}
 	}
 }
 
-// describeRuling says what a Ruled entry did. It names the entry, so that each ruling of a case has a line of its own.
+// describeRuling returns the audit message for a ruling: a unit head's decision to excuse a period, to charge it to a
+// unit, or to revoke an earlier ruling. The message includes the entry's sequence number, so that a case's rulings are
+// not merged into one line of the report.
 func (ca *caseAudit) describeRuling(entry *journal.Entry) i18n.Text {
 	ruling := entry.Ruling
 	if ruling.Revokes != 0 {

@@ -12,30 +12,37 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// timeline follows the dates of a log. Only commands must be in order: the entry of a timer bears
-// the time at which it fell due, and may be written much later.
+// timeline holds the state for detecting backdated commands while the audit reads a district's log in order. A command
+// must not be dated before an earlier entry of the log. Nor may it be dated before a preceding restore, or a preceding
+// checkpoint (a signed hash of the log that an auditor has saved).
+//
+// Only commands are checked, because a timer's entry is dated when the timer fell due, and may be written much later.
 type timeline struct {
-	latest time.Time // of the entries so far
-	// fences are the seals and restores that the log has not passed yet, by position.
+	latest time.Time // the latest time of any entry read so far
+	// fences are the checkpoints and restores that the audit has not reached yet, sorted by position.
 	fences     []fence
-	checkpoint *heldCheckpoint   // the latest seal that it has passed
-	epoch      time.Time         // the latest restore that it has passed
-	broken     []*heldCheckpoint // the seals whose end a restore has lost, in the order of their receipt
+	checkpoint *heldCheckpoint   // the most recently received checkpoint among those passed, or nil
+	epoch      time.Time         // the time of the latest restore or relocation passed, or zero
+	broken     []*heldCheckpoint // checkpoints whose last entries were lost in a restore, oldest first
 
-	outOfOrder int64 // commands on a virtual clock, which allows that
-	first      error // the first command that breaks a rule; reported if no root disagrees
+	outOfOrder int64 // the number of backdated commands on a virtual clock, where they are allowed
+	first      error // the first wrongly dated command; reported only if the checkpoints' hashes match
 }
 
-// fence is a position of the log, after which commands are later than a seal or a restore.
+// A fence records that a district's log ended at a given position at a given time. Any command at a later position must
+// therefore not be dated before that time. The evidence is either a checkpoint (a signed hash of the log that an
+// auditor has saved) or the record of a restore.
 type fence struct {
 	position   int64
-	checkpoint *heldCheckpoint // nil for a restore
+	checkpoint *heldCheckpoint // nil for a restore or a relocation
 	at         time.Time
 }
 
-// newTimeline returns the timeline of the district's log, before its first entry.
+// newTimeline prepares to check the district's log for backdated commands. It collects the points at which the log's
+// length and the time are both known. These are the checkpoints (signed hashes of the log) that the auditor has saved,
+// and the restores of the database.
 func (a *audit) newTimeline() timeline {
-	// On a virtual clock, dates are whatever the caller said, so they cannot be compared with a seal or a restore.
+	// On a virtual clock the caller chooses the dates, so they cannot be compared with a checkpoint or a restore.
 	var times timeline
 	if a.state.Virtual {
 		return times
@@ -43,8 +50,8 @@ func (a *audit) newTimeline() timeline {
 
 	for i := range a.checkpoints {
 		held := &a.checkpoints[i]
-		// If a restore has lost the end of a seal, other entries have taken those positions, so its size is no fence.
-		// auditCommandTime uses such a seal only for the entries that are said to have survived.
+		// A restore may have lost the checkpoint's last entries. Other entries have then reused their positions, so the
+		// checkpoint says nothing about later commands. auditCommandTime uses it only for the entries that survived.
 		if held.lostLog == 0 {
 			times.fences = append(times.fences, fence{position: held.Log.N, checkpoint: held, at: held.Received})
 		} else {
@@ -59,7 +66,9 @@ func (a *audit) newTimeline() timeline {
 	return times
 }
 
-// passFences removes the fences before a position, and keeps the latest seal and the latest restore among them.
+// passFences advances t to the entry at the given log position. It removes the checkpoints and restores that precede
+// the entry from t.fences. The latest checkpoint is kept in t.checkpoint, and the time of the latest restore in
+// t.epoch.
 func (t *timeline) passFences(position int64) {
 	for len(t.fences) > 0 && t.fences[0].position < position {
 		passed := t.fences[0]
@@ -74,7 +83,8 @@ func (t *timeline) passFences(position int64) {
 	}
 }
 
-// noteTime checks the date of the next entry of the log. It keeps the first discrepancy for auditTimes.
+// noteTime checks whether an entry is a wrongly dated command. Call it for every entry of the district's log, in order.
+// It saves the first discrepancy in a.times.first, which auditTimes reports later.
 func (a *audit) noteTime(leaf *record.Leaf, entry *journal.Entry) {
 	times := &a.times
 	times.passFences(leaf.Position)
@@ -90,14 +100,20 @@ func (a *audit) noteTime(leaf *record.Leaf, entry *journal.Entry) {
 	}
 }
 
-// auditCommandTime compares the date of a command with the seals, the restores and the entries before it in the log.
-// failed and backdated return nil only if a test has omitted their check, and the remaining checks then still run.
+// auditCommandTime returns a discrepancy if the date of a command is impossible for its position in the district's log.
+// The leaf parameter locates the command's entry.
+//
+// The date is compared with earlier entries, with restores of the database, and with checkpoints (signed hashes of the
+// log that an auditor has saved). Clocks may differ by up to ClockTolerance.
 func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	times := &a.times
 	isDatedBefore := func(at time.Time) bool { return at.Sub(dated) > ClockTolerance }
 
-	// times.seal is the latest intact seal that does not cover the command, so the command cannot be older than it. It
-	// is nil on a virtual clock, and until the log has passed a seal.
+	// times.checkpoint was received before the command was in the log, so the command cannot be older. It is nil on a
+	// virtual clock, and until the first checkpoint has been passed.
+	//
+	// Here and below, backdated and failed return nil only if a test has disabled their check. The remaining checks
+	// must then still run.
 	if times.checkpoint != nil && isDatedBefore(times.checkpoint.Received) {
 		covers := func(held *heldCheckpoint) bool { return held.lostLog == 0 && held.Log.N >= leaf.Position }
 		if err := a.backdated(a.entryDiscrepancy(leaf, i18n.Text{}), dated, times.checkpoint, covers); err != nil {
@@ -105,7 +121,8 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 		}
 	}
 
-	// A command that a seal covered, and that is said to have survived a restore, cannot be newer than that seal.
+	// If a checkpoint covered this position, and the entry is said to have survived the restore, then the command
+	// cannot be newer than the checkpoint.
 	if broken := a.brokenCheckpointOver(leaf.Position); broken != nil && dated.Sub(broken.Received) > ClockTolerance {
 		why := i18n.T("the entry is dated %s and is recorded as having survived a restore, but a checkpoint shows that another entry had its position in the log", a.minute(dated))
 		d := a.checkpointDiscrepancy(a.entryDiscrepancy(leaf, why), broken, broken, nil)
@@ -114,8 +131,8 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 		}
 	}
 
-	// A command that the log has after a restore or a move cannot be older than that. If the log has passed none,
-	// times.epoch is zero, and no date is before it.
+	// A command that follows a restore or a relocation in the log cannot be dated before it. If there has been neither,
+	// times.epoch is zero and the check passes.
 	if isDatedBefore(times.epoch) {
 		why := i18n.T("the entry is dated %s, but was recorded after the database was restored at %s", a.minute(dated), a.minute(times.epoch))
 		if err := failed(auditview.CheckRestore, a.entryDiscrepancy(leaf, why)); err != nil {
@@ -126,7 +143,7 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	if !isDatedBefore(times.latest) {
 		return nil
 	}
-	if a.state.Virtual { // the caller chooses the dates there, so this is only counted
+	if a.state.Virtual { // the caller chooses the dates, so count the command instead of failing
 		times.outOfOrder++
 		return nil
 	}
@@ -134,8 +151,12 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	return failed(auditview.CheckOrder, a.entryDiscrepancy(leaf, why))
 }
 
-// brokenCheckpointOver returns the earliest of the broken seals whose entry at a position is said to have survived the
-// restore, or nil. That entry must then be older than the seal.
+// brokenCheckpointOver helps to detect a forged entry that claims to have survived a database restore. A checkpoint (a
+// signed hash of the log) is broken if a restore lost its last entries, because its hash can no longer be verified. It
+// still shows that the surviving entries existed when the auditor received it.
+//
+// The result is the oldest broken checkpoint whose surviving entries include the given log position, or nil if there is
+// none.
 func (a *audit) brokenCheckpointOver(position int64) *heldCheckpoint {
 	for _, s := range a.times.broken {
 		if position <= s.survived {
@@ -145,8 +166,12 @@ func (a *audit) brokenCheckpointOver(position int64) *heldCheckpoint {
 	return nil
 }
 
-// backdated completes d for an entry or record that is dated before a seal was received, although that seal is lacking
-// it. covers selects the seals that have it. The first of those shows by when it had been entered.
+// backdated completes d to report a backdated journal entry or configuration record, and returns d as an error. The
+// entry claims the given date. The evidence against it is a checkpoint (a signed hash of the logs) that the auditor
+// received after that date, but that lacks the entry.
+//
+// The covers function reports whether a checkpoint includes the entry. It lets the message say between which two
+// checkpoints the entry was really written.
 func (a *audit) backdated(
 	d *auditview.Discrepancy, dated time.Time, lacking *heldCheckpoint, covers func(*heldCheckpoint) bool,
 ) error {
@@ -163,25 +188,31 @@ func (a *audit) backdated(
 	return failed(auditview.CheckCheckpointTime, a.checkpointDiscrepancy(d, lacking, lacking, covering))
 }
 
-// auditTimes reports the first back-dated command, or else a back-dated register record.
+// auditTimes returns a discrepancy if a command or a configuration record of the district is wrongly dated. noteTime
+// has already checked the commands, so auditTimes returns its result if there is one. Otherwise it checks the
+// configuration records.
+//
+// A checkpoint (a signed hash of the logs) covers every record that existed when the auditor received it. So a record
+// is backdated if a checkpoint lacks it, although the checkpoint was received after the record's date.
 func (a *audit) auditTimes() error {
 	if a.times.first != nil {
 		return a.times.first
 	}
-	if a.state.Virtual { // its dates cannot be compared with those of the seals
+	if a.state.Virtual { // virtual dates cannot be compared with the times at which checkpoints were received
 		return nil
 	}
 
-	// The latest seal that lacks a record gives the narrowest period in which the record was entered, so it goes first.
+	// Try the latest checkpoint first, because it gives the narrowest period in which a record was really written.
 	for i := range slices.Backward(a.checkpoints) {
 		held := &a.checkpoints[i]
-		// If a restore has replaced records that a seal covers, the seal's size says nothing about the present ones.
+		// Skip a checkpoint if a restore has lost records that it covers, because other records have reused their
+		// positions.
 		coversAll := held.ConfigLog.N >= int64(len(a.records))
 		if held.lostConfigLog > 0 || coversAll {
 			continue
 		}
 
-		// It is enough to check the first record that the seal does not cover, because later records are no older.
+		// Only the first record after the checkpoint needs checking, because records are in order of time.
 		next := &a.records[held.ConfigLog.N]
 		if held.Received.Sub(next.At) > ClockTolerance {
 			covers := func(later *heldCheckpoint) bool { return later.ConfigLog.N >= next.Position }
@@ -191,7 +222,8 @@ func (a *audit) auditTimes() error {
 	return nil
 }
 
-// auditKindOfClock checks that the store's clock is of the kind that the register began with.
+// auditKindOfClock returns a discrepancy if the district was created on the real clock but the store now has a virtual
+// (simulated) clock, or the reverse. This matters because anybody can choose the dates on a virtual clock.
 func (a *audit) auditKindOfClock() error {
 	if a.isVirtual == a.state.Virtual || len(a.records) == 0 {
 		return nil

@@ -11,15 +11,16 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// givenTitle is a title that a unit got at some time.
+// givenTitle records that a unit was given a title (its display name) at a certain time.
 type givenTitle struct {
 	unit  string
 	title i18n.Text
 	at    time.Time
 }
 
-// reportTitles adds the records by which a unit took a title that another unit had, or once had. Figures follow a
-// unit's id, but people read its title, so two units that swap their titles seem to have swapped their figures.
+// reportTitles adds a finding to the audit report for each configuration change that gave a unit the current or former
+// title of another unit. Statistics are kept by unit ID, but people read the title. Two units that swap their titles
+// would therefore seem to have swapped their statistics.
 func (a *audit) reportTitles() {
 	var given []givenTitle
 	for i := range a.records {
@@ -28,21 +29,23 @@ func (a *audit) reportTitles() {
 			continue
 		}
 
-		// A record takes effect after its own instant.
+		// A record takes effect just after its own time, so rec.At gives the unit as it was before the change.
 		before := a.state.Timeline.At(rec.At).Unit(rec.Key)
 		org := a.state.Timeline.At(rec.At.Add(calendar.Tick))
 		unit := org.Unit(rec.Key)
 
-		// unit is nil if the record has removed it. After a merger the units are those of the new district, whose own
-		// register is examined for their titles.
+		// unit is nil if the record removed it. If the district has been merged into another, the units belong to the
+		// new district, and their titles are checked in that district's configuration log.
 		if unit == nil || org.ContinuedBy() != "" {
 			continue
 		}
-		if before != nil && before.Title == unit.Title { // the record changed something else, such as its officers
+		// Skip a record that changed something other than the title, such as the unit's officers.
+		if before != nil && before.Title == unit.Title {
 			continue
 		}
 
-		// Units that get the same title together, such as the desks of two offices, take it from nobody.
+		// Require a strictly earlier time, because units may be given the same title together, such as the desks of two
+		// offices.
 		for _, earlier := range slices.Backward(given) {
 			if earlier.unit != unit.ID && earlier.at.Before(rec.At) && isSameTitle(earlier.title, unit.Title) {
 				what := i18n.T("gave the unit «%s» the title «%v», which the unit «%s» had", unit.ID, unit.Title, earlier.unit)
@@ -54,7 +57,8 @@ func (a *audit) reportTitles() {
 	}
 }
 
-// isSameTitle reports whether a reader of either language would take two titles for the same.
+// isSameTitle reports whether two titles are equal in Vietnamese or in English, ignoring letter case and the amount of
+// white space. An empty text matches nothing.
 func isSameTitle(a, b i18n.Text) bool {
 	readsAlike := func(a, b string) bool {
 		return a != "" && slices.EqualFunc(strings.Fields(a), strings.Fields(b), strings.EqualFold)

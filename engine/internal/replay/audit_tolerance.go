@@ -16,23 +16,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A summary also rests on the journals of the case's relatives: its requests, and a case that it replaces. This file
-// decides when an honest node may have seen them otherwise than the audit does, and what that can change in a summary.
+// A case's summary depends on the journals of its relatives, which are its child cases and any voided case that it
+// replaces. The server that wrote the summary may have seen those journals in an earlier state, or not at all. This
+// file decides when that is plausible, and which differences in the summary the audit then accepts.
 
-// relative is a case on which the account of the audited one rests, directly or through other relatives.
+// A relative is a case whose journal affects the time breakdown (who used how much time) of the audited case. It is a
+// child case, a voided case that the audited case replaces, or in turn a relative of such a case.
 type relative struct {
 	journal.CaseRef
 	history *history.History // nil if the journal cannot be read
-	// asked is the request as its parent knows it, or nil for a voided case.
+	// asked is the parent's record of this child case. It is nil if the relative is a replaced case.
 	asked *casefile.Child
-	// isReplaced reports that the audited case begins with the spans of this one.
+	// isReplaced is true if the audited case replaces this case, directly or through other replacements. The audited
+	// case's time breakdown then begins with this case's time.
 	isReplaced bool
-	// isForeign reports that it is in another district, or is reached through one. Its entries then renew no summary of
-	// the audited case.
+	// isForeign is true if the case is in another district, or is related through a case in another district. A new
+	// entry in such a case does not cause the audited case's summary to be recomputed.
 	isForeign bool
 }
 
-// relativesOf returns the relatives of a history, theirs, and so on.
+// relativesOf returns all cases whose journals affect the statistics of h. These are its child cases and any voided
+// case that it replaces, and recursively the same for each of those cases. h must already be linked by [history.Link].
 func relativesOf(h *history.History) (all []relative) {
 	for _, ref := range h.Case.Sources() {
 		asked := h.Case.Child(ref.Case)
@@ -57,35 +61,39 @@ func relativesOf(h *history.History) (all []relative) {
 	return all
 }
 
-// tolerance is a way in which a stored summary may differ from a recount. The zero value allows no difference.
+// A tolerance says how a stored case summary may differ from the summary that the audit recomputes. Differences can be
+// legitimate if a related case has changed, or was unreadable when the summary was written. The zero value allows no
+// difference.
 type tolerance struct {
-	// blind is what the node did not see.
+	// blind lists the districts to leave out when recomputing the summary.
 	blind blindSpot
 
-	// indicators are those whose findings may differ.
+	// indicators lists the IDs of the indicators (detection rules) whose findings may differ.
 	indicators []string
-	// forRequest frees the figures that depend on the time of a request. forReplaced frees all, because the spans of a
-	// voided case may be in any row.
+	// forRequest allows differences in the statistics that depend on child cases. forReplaced allows differences in all
+	// statistics, because time inherited from a replaced case can count towards any step.
 	forRequest, forReplaced bool
 
-	// isForeign reports that the cause lies in another district, so the verdict must list the case.
+	// isForeign is true if the cause is in another district. The audit report then lists the case as unconfirmed.
 	isForeign bool
 }
 
-// blindSpot is some other districts whose journals a node did not have. The zero value hides nothing.
+// A blindSpot lists other districts whose journals a server may have been unable to read when it wrote a case's
+// summary. The audit leaves out the same districts to reproduce that summary. The zero value leaves out nothing.
 type blindSpot struct {
 	districts []string
-	// areAbsent reports that they were not in the database, as opposed to not answering.
+	// areAbsent is true if the districts were not in the database, and false if reading them failed.
 	areAbsent bool
 }
 
-// hide links a history again, without its relatives in the blind spot.
+// hide modifies h as if its related cases in b.districts could not be read. The related cases are child cases and
+// replaced cases, which must already have been loaded by [history.Link].
 func (b blindSpot) hide(h *history.History) error {
 	if len(b.districts) == 0 {
 		return nil
 	}
 
-	seen := *h // Link gives h new relatives, and leaves the map of the old ones as it is
+	seen := *h // a shallow copy is enough, because Link gives h a new map of relatives
 	return history.Link(func(refs []journal.CaseRef) ([]history.Journal, error) {
 		journals, err := seen.LoadLinked(refs)
 		for i := range journals {
@@ -97,7 +105,11 @@ func (b blindSpot) hide(h *history.History) error {
 	}, h)
 }
 
-// tolerances returns the ways in which the relatives of the case can explain a stored summary that differs from a recount.
+// tolerances looks for innocent reasons why a case's stored summary differs from the one that the audit has recomputed.
+// A summary depends on related cases, such as child cases. One of them may have changed since the summary was written,
+// or may have been unreadable then.
+//
+// Each result says which differences one such reason would excuse. The caller tries them in turn.
 func (ca *caseAudit) tolerances(got *store.Summary, now time.Time) (all []tolerance, err error) {
 	_, past, err := ca.historyAt(got.Seq, now, blindSpot{})
 	if err != nil {
@@ -122,8 +134,9 @@ func (ca *caseAudit) tolerances(got *store.Summary, now time.Time) (all []tolera
 		}
 	}
 
-	// A case begins with the spans of one that it replaces, so those matter even if it is punctual. Requests shift
-	// the blame for lateness, so they excuse different findings only in a case that has missed a limit.
+	// A case inherits the time of a case that it replaces, so a change there can affect the findings even if the case
+	// is on time. Child cases only shift the blame for lateness, so they matter only if the case has missed a time
+	// limit.
 	if changed.forReplaced || (changed.forRequest && past.Case.HasMissedLimit()) {
 		changed.indicators = ca.breakdownIndicators()
 	}
@@ -131,7 +144,7 @@ func (ca *caseAudit) tolerances(got *store.Summary, now time.Time) (all []tolera
 		all = append(all, changed)
 	}
 
-	// Even if no relative has changed, the node that wrote the summary may have lacked the journals of other districts.
+	// Even if no relative has changed, the server that wrote the summary may have been unable to read other districts.
 	for _, blind := range blindSpots(others, isRenewedSoon(got, now)) {
 		allowed := changed
 		allowed.blind = blind
@@ -141,8 +154,13 @@ func (ca *caseAudit) tolerances(got *store.Summary, now time.Time) (all []tolera
 	return all, nil
 }
 
-// blindSpots returns those that a node may have had among some other districts: any one of them, or all. No journal
-// says when a district came into the database. One that did not answer has left the summary due for renewal.
+// blindSpots lists the ways in which a server may have been unable to read other districts when it wrote a case's
+// summary. The audit tries each in turn, to see whether it explains an unexpected summary. The list has each district
+// alone, and then all of them together.
+//
+// There are two possible causes. The districts may not have been in the database yet. That is always possible, because
+// no journal records when a district was added. Or reading them may have failed. The engine then schedules an early
+// refresh of the summary, so this cause is listed only if isDue says that a refresh is due soon.
 func blindSpots(districts []string, isDue bool) (all []blindSpot) {
 	groups := slices.Collect(slices.Chunk(districts, 1))
 	if len(districts) > 1 {
@@ -158,20 +176,24 @@ func blindSpots(districts []string, isDue bool) (all []blindSpot) {
 	return all
 }
 
-// mayHaveSeenOtherwise reports whether the journal of a relative is missing, or whether its account may have changed
-// since a summary was written.
+// mayHaveSeenOtherwise reports whether a related case, such as a child, may have looked different when the audited
+// case's stored summary was written. That would explain why the summary differs from the recomputed one. The result is
+// true if the related case may have changed since then, or if the audit lacks its journal.
 func (ca *caseAudit) mayHaveSeenOtherwise(r relative, got *store.Summary, now time.Time) (bool, error) {
 	key, err := record.Key(r.District, r.Case)
-	if err != nil { // a forged journal may name something that is no case, which excuses nothing
+	if err != nil { // a forged journal may name an invalid case, which must not excuse a difference
 		return false, nil
 	}
 	if r.isForeign {
-		// Without CountedAt, which an ended case lacks, a summary shows only that it was written after its last entry.
+		// Find the earliest time at which the summary can have been written. CountedAt gives that for some open cases.
+		// Otherwise use Changed, the time of the last entry in the summary.
 		writtenFrom := cmp.Or(got.CountedAt, got.Changed)
 		return r.history == nil || r.hasChangedSince(writtenFrom, now), nil
 	}
 
-	// An entry in the same district renews the summary when the cursor passes it.
+	// The related case is in the same district. Background work follows the district's log, and recomputes the audited
+	// case's summary when it reaches an entry of the related case. So only an entry that it has not reached yet can
+	// explain a difference.
 	isOpened := false
 	for rec, err := range ca.Journal(key) {
 		if err != nil {
@@ -182,41 +204,45 @@ func (ca *caseAudit) mayHaveSeenOtherwise(r relative, got *store.Summary, now ti
 		}
 		isOpened = true
 	}
-	// In a copy that was made while others wrote, a summary may know a request that the copy does not reach.
+	// If the store was copied while in use, the summary may reflect a child case that was opened too late for the copy.
 	return !isOpened, nil
 }
 
-// hasChangedSince reports whether a relative that has a history may have had another account at an instant.
+// hasChangedSince reports whether the related case r may have changed, since the given time, in a way that affects the
+// audited case's statistics. A new entry or a new working calendar counts as a change. r.history must not be nil.
 func (r *relative) hasChangedSince(at, now time.Time) bool {
-	// An entry is dated before it is stored, and by the clock of another node.
+	// Allow a margin, because an entry is dated before it is stored, and possibly by another server's clock.
 	seenUntil := at.Add(-ClockTolerance)
-	// A new calendar in the relative's district can change its account, even if its journal has no new entry.
+	// A new calendar in the relative's district can change its time breakdown, even without a new entry.
 	if r.history.ConfigLog.CalendarAt(seenUntil) != r.history.ConfigLog.CalendarAt(now) {
 		return true
 	}
 
-	// The parent has recorded the end of this request, so the request's entries up to that end were stored by then,
-	// however recent they are. Only later ones can be new.
+	// If the parent has recorded that this child case ended, the child's entries up to its end were already stored,
+	// however recent they are. Only later entries can be new.
 	if r.asked != nil && !r.asked.Open() {
-		if !r.history.Case.Ended() { // as when it was reopened, or a restore has lost its answer
+		if !r.history.Case.Ended() { // the child was reopened, for example, or a restore has lost its answer
 			return true
 		}
 		seenUntil = calendar.Later(seenUntil, r.asked.EndedAt)
 	}
 
-	// Rulings are heeded only in a replaced case, with whose spans the audited one begins. A request in another
-	// district passes on only its total excess, which no ruling changes.
+	// Ignore new rulings (a head's decisions to excuse or reassign a delay), unless r is a voided case whose time the
+	// audited case inherits. If r is a child case, only its total overrun affects the audited case, and no ruling
+	// changes that total.
 	heedsRulings := r.isReplaced
 	return slices.ContainsFunc(r.history.Entries, func(e history.Entry) bool {
 		return e.At.After(seenUntil) && (heedsRulings || e.Kind != journal.Ruled)
 	})
 }
 
-// breakdownDetectors are the detectors whose findings depend on the time of a case's relatives. "idle" does because a
-// finding of "overdue" absorbs it.
+// breakdownDetectors names the kinds of finding that can change when a related case changes, because they depend on who
+// used the case's time. "idle" is included because an "overdue" finding can absorb an "idle" finding.
 var breakdownDetectors = []string{"overdue", "idle", "missing-apology"}
 
-// breakdownIndicators returns the ids of the district's indicators, past and present, that use one of breakdownDetectors.
+// breakdownIndicators returns the IDs of the indicators (rules that detect problems in a case) whose findings can
+// change when a related case changes. It includes indicators that the district used in the past. The result may contain
+// duplicates.
 func (ca *caseAudit) breakdownIndicators() (ids []string) {
 	for _, rec := range ca.records {
 		if rec.Kind != configlog.IndicatorSetKind {
@@ -231,8 +257,12 @@ func (ca *caseAudit) breakdownIndicators() (ids []string) {
 	return ids
 }
 
-// withoutFindings returns a stored summary without the findings that may differ, to compare it with a recount that
-// lacks them too. Such findings may await anybody's answer, but cannot release those who owe one for another reason.
+// withoutFindings prepares a stored case summary (got) for comparison with a recomputed one (want). It returns a copy
+// of the stored summary without the findings that the tolerance allows to differ. The recomputed summary must already
+// omit them.
+//
+// The removed findings may have added people to AwaitsAnswerFrom, the list of those who must respond. So extra people
+// in the stored list are dropped too, provided that it has everybody in the recomputed list.
 func (l *tolerance) withoutFindings(got store.Summary, want *store.Summary) store.Summary {
 	found := strings.Fields(got.Found)
 	others := slices.DeleteFunc(slices.Clone(found), func(id string) bool { return slices.Contains(l.indicators, id) })
@@ -249,7 +279,8 @@ func (l *tolerance) withoutFindings(got store.Summary, want *store.Summary) stor
 	return got
 }
 
-// admitsFigures reports whether the figures of a stored summary agree with those that were recounted from past.
+// admitsFigures reports whether the statistics in a stored case summary (got) match those in a recomputed summary
+// (want), apart from the differences that l allows. The past parameter is the history from which want was computed.
 func (l *tolerance) admitsFigures(got, want store.Summary, past *history.History) bool {
 	if l.forReplaced {
 		return true
@@ -262,19 +293,20 @@ func (l *tolerance) admitsFigures(got, want store.Summary, past *history.History
 	return difference(got, want).IsZero()
 }
 
-// withoutRequests returns a summary without the figures that depend on the requests of an account: the steps that they
-// affect, and the division of a late case into shares.
+// withoutRequests returns a copy of a case summary without the statistics that depend on requests (child cases sent to
+// other offices). If a request has changed since the summary was stored, the audit can still compare the remaining
+// statistics. The breakdown shows which steps of the case the requests affect.
 func withoutRequests(summary store.Summary, a *attribution.Breakdown) store.Summary {
 	figures, err := summary.Figures.List()
 	if err != nil {
-		return summary // malformed figures equal no others
+		return summary // leave malformed statistics unchanged, so that the comparison fails
 	}
 
 	affected := a.StepsAffectedByRequests()
 	figures = slices.DeleteFunc(figures, func(f store.Figure) bool { return slices.Contains(affected, f.Step) })
 	for i := range figures {
-		// The line without a step or a party is that of the case as a whole. If the case is late, Over and Excused
-		// there are shares of the blame, which the requests can shift. In a punctual case they are 0 regardless.
+		// The figure without a step or a party describes the whole case. If the case is late, its Over and Excused are
+		// shares of the blame, which requests can shift. If the case is on time, they are always 0.
 		isLineOfCase := figures[i].Step == "" && figures[i].Party == ""
 		if isLineOfCase && a.IsLate() {
 			figures[i].Over = 0
@@ -283,8 +315,8 @@ func withoutRequests(summary store.Summary, a *attribution.Breakdown) store.Summ
 	}
 
 	summary.Figures = store.FiguresOf(figures)
-	// record.SetFigures gives no month or date to a summary without figures. One whose figures have all been removed
-	// here must compare equal to such a summary.
+	// record.SetFigures leaves these fields empty in a summary without figures. Do the same, so that the two summaries
+	// compare equal.
 	if summary.Figures == "" {
 		summary.CountsIn = ""
 		summary.CountedAt = time.Time{}

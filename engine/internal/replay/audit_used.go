@@ -12,18 +12,18 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// usedProcedures collects the procedures on which the audit of one case rests.
+// usedProcedures collects the names of the procedures whose definitions must be checked to audit a single case.
 type usedProcedures struct {
 	all   []store.Definition
 	names []string // without duplicates
 }
 
-// auditUsedDefinitions is auditDefinitions for one case. A catalogue may have thousands of procedures, so it checks
-// only these, in all their versions and wordings:
+// auditUsedDefinitions compiles and verifies the stored procedure definitions that are needed to audit a single case. A
+// catalogue may have thousands of procedures, so it checks only the following, in all their versions and wordings:
 //
-//   - those that the journals of the case and of its relatives name;
-//   - those that share a national code with one of them, because [findCopies] compares their limits;
-//   - those against which any of these is compiled.
+//   - the procedures of the case and of its related cases, such as its parent and children;
+//   - procedures that have the same national code as one of those, because [findCopies] compares their time limits;
+//   - procedures that any of the above refer to, directly or indirectly.
 func (a *audit) auditUsedDefinitions(key store.Key) error {
 	all, err := a.readDefinitions()
 	if err != nil {
@@ -40,7 +40,7 @@ func (a *audit) auditUsedDefinitions(key store.Key) error {
 	}
 	used.addSameCodes(codes)
 
-	// What a procedure refers to is known only once it is compiled, so each round may add names for the next.
+	// A procedure's references are known only after it is compiled, so each round may add names for the next round.
 	for done := 0; done < len(used.names); {
 		round := used.names[done:]
 		done = len(used.names)
@@ -58,7 +58,9 @@ func (a *audit) auditUsedDefinitions(key store.Key) error {
 	return nil
 }
 
-// add adds a procedure or, for that of a request, the one from which it is derived.
+// add adds a procedure to u.names, unless it is already there. A procedure can declare requests to other offices, which
+// run under names such as "permit--fire_police". These have no stored definition of their own, so add uses the
+// declaring procedure, here "permit".
 func (u *usedProcedures) add(name string) {
 	name, _ = procedure.SplitRequest(name)
 	if !slices.Contains(u.names, name) {
@@ -66,20 +68,21 @@ func (u *usedProcedures) add(name string) {
 	}
 }
 
-// addFamily adds the procedures of a case, of its parent, of its children and of the case that it replaces, and then
-// does the same for each of those.
+// addFamily adds the procedures used by the given case and by all cases related to it. It follows the links to a case's
+// parent, to its children, and to any voided case that it replaces, recursively.
 func (u *usedProcedures) addFamily(source Source, key store.Key) error {
 	family := []store.Key{key}
 	for i := 0; i < len(family); i++ {
 		member := family[i]
 		folded, err := u.addJournal(source, member)
-		// Damage is left to the replay, which says where it is. The outage of another district must not fail the audit.
+		// Ignore a damaged journal, because the replay will report it more precisely. Also ignore errors from other
+		// districts, because their outage must not fail this audit.
 		if err != nil && !errors.Is(err, store.ErrCorrupt) && member.District == key.District {
 			return err
 		}
 
 		for _, ref := range append(folded.Sources(), folded.Parent) {
-			// There is no key if the case has no parent, or if an id is forged.
+			// record.Key fails if the case has no parent, or if an ID is forged.
 			relative, err := record.Key(cmp.Or(ref.District, member.District), ref.Case)
 			if err == nil && !slices.Contains(family, relative) {
 				family = append(family, relative)
@@ -89,7 +92,8 @@ func (u *usedProcedures) addFamily(source Source, key store.Key) error {
 	return nil
 }
 
-// addJournal adds the procedures that a journal names. Even with an error, it returns the case as far as it was read.
+// addJournal reads a case's journal, and adds every procedure that the entries refer to. It returns the case's state
+// after those entries. After an error, the state reflects the entries that could be read, and is never nil.
 func (u *usedProcedures) addJournal(source Source, key store.Key) (*casefile.Case, error) {
 	folded := &casefile.Case{ID: key.Case.String(), District: key.District}
 	for rec, err := range source.Journal(key) {
@@ -116,8 +120,9 @@ func (u *usedProcedures) addJournal(source Source, key store.Key) (*casefile.Cas
 	return folded, nil
 }
 
-// addRules adds the procedures under whose names a rules hash is stored. After a forgery, they may differ from the one
-// that the opening names.
+// addRules adds to u.names every procedure that has a stored version with the given rules hash. A journal entry gives
+// both a procedure's name and this hash. The name alone is not enough, because a forged entry may pair it with another
+// procedure's hash.
 func (u *usedProcedures) addRules(rulesHash string) {
 	if rulesHash == "" {
 		return
@@ -129,7 +134,8 @@ func (u *usedProcedures) addRules(rulesHash string) {
 	}
 }
 
-// addSameCodes adds the procedures that share a code with one that was added before. codes is that of [Source.Codes].
+// addSameCodes adds every procedure that has the same national procedure code as a procedure in u.names. The codes map
+// comes from [Source.Codes]. It maps the rules hash of each definition to a comma-separated list of codes.
 func (u *usedProcedures) addSameCodes(codes map[string]string) {
 	var usedCodes []string
 	for _, def := range u.all {
@@ -147,7 +153,8 @@ func (u *usedProcedures) addSameCodes(codes map[string]string) {
 	}
 }
 
-// addReferences adds the procedures that a version may open, and those whose results it asks for.
+// addReferences adds to u.names the other procedures that a compiled procedure refers to. A procedure refers to another
+// if it opens it as a child case, or requires its result as a document.
 func (u *usedProcedures) addReferences(machine *procedure.Machine) {
 	for _, state := range machine.States {
 		for _, child := range state.Opens {

@@ -11,19 +11,21 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// whatIf counts one case again without some of its acts.
+// whatIf finds out whether a case would have been late without certain acts. An act is an intervention that can give a
+// case more time, such as a calendar change, a data correction or a switch to another procedure version. The audit
+// reports such an act only if it made a difference.
 type whatIf struct {
 	*caseAudit
-	entries []journal.Entry // with those that have fallen due, but are not written yet
+	entries []journal.Entry // the journal, followed by entries that are due but not written yet
 	now     time.Time
-	err     error // the first
+	err     error // the first error of any recalculation
 }
 
 func (ca *caseAudit) newWhatIf() *whatIf {
 	w := &whatIf{caseAudit: ca, entries: ca.entries, now: calendar.Later(ca.state.KnownUntil(ca.now), ca.c.At)}
 
-	// The result must not depend on whether timers have been processed (law 5). An ended case can only have entries
-	// due from a corrected calendar.
+	// Add the entries that are due, because the result must not depend on whether timers have been processed yet (law
+	// 5). For an ended case, only a corrected calendar can make entries due.
 	if !ca.c.Ended() || len(ca.history.Recalculations) > 0 {
 		var due decider.Decision
 		w.err = decider.DecideIn(ca.m, ca.state, ca.state.Timeline, ca.c, nil, w.now, &due)
@@ -32,9 +34,12 @@ func (ca *caseAudit) newWhatIf() *whatIf {
 	return w
 }
 
-// decisiveActs returns the acts for which isWorseWithout holds, with at most one of versions, which are the acts that
-// chose the case's version. If no act worsens the result when it is undone alone, it returns several that do so
-// together, or nil if it finds none.
+// decisiveActs returns the acts (interventions such as calendar changes) that saved the case from counting as late. The
+// versions parameter holds the acts that chose the case's procedure version. They are alternatives to each other, so at
+// most one of them is returned. The others parameter holds the remaining acts.
+//
+// Each act is tried alone first. If no single act made a difference, decisiveActs returns a group of acts that did so
+// together, or nil if it finds no such group.
 func (w *whatIf) decisiveActs(versions, others []act) []act {
 	var decisive []act
 	for _, other := range others {
@@ -43,21 +48,21 @@ func (w *whatIf) decisiveActs(versions, others []act) []act {
 		}
 	}
 
-	// Undoing any of these gives the case another version, so they are alternatives, and only the first that matters is
-	// named. versionActs puts the latest first.
+	// Undoing any of these acts gives the case a different version, so they are alternatives. Report only the first
+	// that matters. versionActs puts the latest first.
 	for _, versionAct := range versions {
 		if w.isWorseWithout(versionAct) {
 			decisive = append(decisive, versionAct)
 			break
 		}
 	}
-	// Without other acts there is nothing to combine, and each version has been tried alone.
+	// If others is empty, there is nothing to combine, because each version has already been tried alone.
 	if len(decisive) > 0 || len(others) == 0 {
 		return decisive
 	}
 
-	// No act matters alone, but two may each have been enough to save the case, so that undoing one changes nothing.
-	// Try all the others together, unless there is just one, and then those with one version at a time.
+	// Undoing any single act made no difference. But if two acts were each enough to save the case, only undoing both
+	// shows it. So undo all of others together, and then also each version act in turn.
 	if len(others) > 1 && w.isWorseWithout(others...) {
 		return others
 	}
@@ -70,17 +75,18 @@ func (w *whatIf) decisiveActs(versions, others []act) []act {
 	return nil
 }
 
-// result is how a case counts in the figures, from the best to the worst.
+// result says how late a case is for the purpose of statistics. A greater value is worse.
 type result int
 
 const (
-	onTime      result = iota // or uncounted
-	stepOverdue               // it is on the overdue list for its present step alone
+	onTime      result = iota // on time, or excluded from statistics
+	stepOverdue               // only the current step is overdue
 	late
 )
 
-// isWorseWithout reports whether the case would have a worse result without some acts. If the what-if fails, the
-// error is kept in w.err.
+// isWorseWithout reports whether the case would count as more seriously late if the given acts (interventions such as
+// calendar changes) had not happened. For example, it returns true if the case is on time only because a holiday was
+// added. Errors are saved in w.err, which the caller must check.
 func (w *whatIf) isWorseWithout(acts ...act) bool {
 	var assumptions decider.Assumptions
 	for _, undone := range acts {
@@ -90,8 +96,9 @@ func (w *whatIf) isWorseWithout(acts ...act) bool {
 	runs, err := decider.WhatIf(assumptions, w.state, w.history.Case, w.entries, w.now)
 	w.err = cmp.Or(w.err, err)
 
-	// Any late run of a case timer makes the case late, and so does a late step if the procedure has no timers.
-	// Otherwise only the present step of an open case counts, which is the last one.
+	// Rate the case twice: as it is (actual), and without the acts (supposed). The case is late if any run of a timer
+	// for the whole case was late. If the procedure has no such timer, any late step makes the case late. Otherwise
+	// only the current step of an open case matters, and that step's run comes last.
 	var actual, supposed, actualStep, supposedStep result
 	for _, run := range runs {
 		switch {
@@ -106,7 +113,8 @@ func (w *whatIf) isWorseWithout(acts ...act) bool {
 	actual = max(actual, actualStep, resultIf(w.history.Case.HasMissedLimit(), late))
 	supposed = max(supposed, supposedStep)
 
-	// No shared figure counts a confidential case, so an act that made the case confidential hides its lateness.
+	// Ordinary statistics exclude confidential cases, so an act that made the case confidential has hidden any
+	// lateness.
 	becameConfidential := w.m.Confidential && assumptions.Machine != nil && !assumptions.Machine.Confidential
 	if becameConfidential {
 		actual = onTime

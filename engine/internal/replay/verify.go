@@ -22,14 +22,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Verified is the result of checking a proof and, if it holds, what it proves.
+// Verified is the result of [Verify], which checks an exported proof of one case's history. If the proof is invalid,
+// only Message is set.
 type Verified struct {
 	auditview.ProofCheck
 	// Proof is the file that was checked.
 	Proof auditview.CaseProof
-	// Journal has the decoded entries of the proof.
+	// Journal holds the decoded entries of the proof.
 	Journal []journal.Entry
-	// ConfigLog has only the calendars and units of the proof.
+	// ConfigLog is the part of the district's configuration that the proof includes: only calendars and units.
 	ConfigLog *configlog.State
 }
 
@@ -37,15 +38,21 @@ var errMalformedProof = i18n.NewError("the file has a field that is unknown, mis
 
 var errNoProof = i18n.NewError("the file is not a motcua proof")
 
-// incompatibleFormat is that of the proofs of [store.LastIncompatibleRelease] and of the releases before it. This
-// program could misread their entries, so it must neither accept nor reject them.
+// incompatibleFormat is the format name in proofs written by [store.LastIncompatibleRelease] and earlier releases. This
+// program could misread their entries, so it reports that it cannot check such a proof, instead of calling it valid or
+// invalid.
 const incompatibleFormat = "motcua-proof-1"
 
-// Verify checks the JSON of an [auditview.CaseProof], by the steps in docs/reference/proofs.md. If seals is not nil, the
-// proof's seal must be among them, and not contradict an earlier one. A proof that fails is no error: the error means
-// that the file is not a proof in this format, or that seals cannot be read.
+// Verify checks a proof that a case's journal is covered by a checkpoint (a signed hash of the district's logs). The
+// file holds an [auditview.CaseProof] as JSON. The checks are specified in cmd/motcua/docs/reference/proofs.md.
+//
+// If checkpoints is not nil, the proof's checkpoint must also be in that archive, and must not contradict an earlier
+// checkpoint there.
+//
+// An invalid proof gives a result whose OK is false, and a nil error. An error means that the file is not a proof in
+// the current format, or that the archive cannot be read.
 func Verify(file []byte, checkpoints checkpoint.Archive) (Verified, error) {
-	file = bytes.TrimPrefix(file, []byte("\ufeff")) // as Notepad saves it
+	file = bytes.TrimPrefix(file, []byte("\ufeff")) // Notepad may add a byte order mark
 	if err := checkFormat(file); err != nil {
 		return Verified{}, err
 	}
@@ -69,12 +76,13 @@ func Verify(file []byte, checkpoints checkpoint.Archive) (Verified, error) {
 	return Verified{ProofCheck: v.doc, Proof: v.proof, Journal: v.entries, ConfigLog: v.configLog}, nil
 }
 
-// rejectedProof returns the result for a proof that fails. It has the reason, and nothing that the proof claims.
+// rejectedProof returns the result for an invalid proof. The result holds only the reason, and none of the proof's
+// unverified claims.
 func rejectedProof(why error) Verified {
 	return Verified{ProofCheck: auditview.ProofCheck{Message: i18n.ErrorText(why)}}
 }
 
-// checkFormat returns an error unless file says that it is a proof in the format of this release.
+// checkFormat returns an error unless file is JSON whose "format" field names the current format of proofs.
 func checkFormat(file []byte) error {
 	var head struct{ Format string }
 	if err := json.Unmarshal(file, &head); err != nil {
@@ -90,27 +98,31 @@ func checkFormat(file []byte) error {
 	return errNoProof
 }
 
-// checkWitness checks that the proof's seal is among those that a witness has kept, and contradicts no earlier one.
+// checkWitness checks that an independent auditor has saved the proof's checkpoint (a signed hash of the district's
+// logs). It takes the auditor's checkpoints, oldest first. The proof's checkpoint must be among them, and must not
+// contradict an earlier one. On success, checkWitness sets Received and AfterRestore in v.doc.
 func (v *verifier) checkWitness(kept []checkpoint.Kept) error {
 	i := slices.IndexFunc(kept, func(k checkpoint.Kept) bool { return k.Body == v.checkpoint.Body && k.Key == v.checkpoint.Key })
 	if i < 0 {
 		return i18n.NewError("the proof's checkpoint is not among those that the witness has saved")
 	}
 
-	// The district's key is that of the first seal that the witness received.
+	// Trust only the signing key of the first checkpoint that the auditor received.
 	if kept[i].Contradicts || kept[i].Key != kept[0].Key {
 		return i18n.NewError("the proof's checkpoint contradicts an earlier checkpoint that the witness has saved")
 	}
 	v.doc.Received = &kept[i].Received
 
-	// If a seal of another epoch had reached the case's first position, a restore may have replaced what it covered.
+	// Note whether the case may have been rewritten in a database restore, which begins a new epoch. That is possible
+	// if a checkpoint from another epoch came earlier, and already reached the log position of the case's first entry.
 	v.doc.AfterRestore = slices.ContainsFunc(kept[:i], func(earlier checkpoint.Kept) bool {
 		return earlier.Epoch != v.checkpoint.Epoch && earlier.Log.N >= v.proof.Entries[0].Position
 	})
 	return nil
 }
 
-// verifier holds the state of checking one proof. Its methods return why the proof fails.
+// verifier holds the state of [Verify] while it checks the proof of one case. An error from one of its methods explains
+// why the proof is invalid. The doc field collects the result.
 type verifier struct {
 	file       []byte
 	proof      auditview.CaseProof
@@ -120,20 +132,21 @@ type verifier struct {
 	doc        auditview.ProofCheck
 }
 
-// parse accepts only a file that says exactly what was read from it, so that no other program can
-// find an unchecked field in it, or a second value of one.
+// parse decodes v.file into v.proof and v.checkpoint, and begins to fill in v.doc. It rejects a file with unknown,
+// missing or duplicate fields. Otherwise another program that reads the same file could show data that was never
+// verified.
 func (v *verifier) parse() error {
 	if err := json.Unmarshal(v.file, &v.proof); err != nil {
 		return errMalformedProof
 	}
 
-	// Write the proof again, and compare the canonical forms (RFC 8785) of both texts.
+	// Encode the proof again, and compare the canonical forms (RFC 8785) of the two JSON texts.
 	got, err := jcs.Transform(v.file)
-	if err != nil { // as for a key that occurs twice, which Unmarshal accepts
+	if err != nil { // for example a duplicate key, which Unmarshal accepts
 		return errMalformedProof
 	}
-	rewritten, _ := json.Marshal(&v.proof) // strings, bytes and integers cannot fail
-	want, _ := jcs.Transform(rewritten)    // after a failure, want would differ from got
+	rewritten, _ := json.Marshal(&v.proof) // encoding strings, bytes and integers cannot fail
+	want, _ := jcs.Transform(rewritten)    // a failure would make the comparison below fail
 	if !bytes.Equal(got, want) {
 		return errMalformedProof
 	}
@@ -152,12 +165,13 @@ func (v *verifier) parse() error {
 	return nil
 }
 
-// checkEntries checks that the entries are the beginning of one journal of the seal's district, that
-// the seal covers each, and that the definitions are those of the case.
+// checkEntries verifies the journal entries in the proof, and appends them to v.entries and v.doc.Entries. The entries
+// must form one case's hash chain, starting at its first entry. The proof's checkpoint (a signed Merkle tree hash of
+// the district's log) must cover each entry. The proof's procedure definitions must match the hashes in the entries.
 func (v *verifier) checkEntries() error {
 	chain := canonical.Chain{Header: entryHeader}
 	var folded casefile.Case
-	var migratedTo []string // rules hashes
+	var migratedTo []string // the rules hash of each version that the case migrated to
 
 	for i, leaf := range v.proof.Entries {
 		seq := int64(i) + 1
@@ -166,16 +180,16 @@ func (v *verifier) checkEntries() error {
 			return entryFailure(seq, i18n.T("the checkpoint does not cover this entry under this case number"))
 		}
 		err := chain.Add(canonical.Link{Seq: seq, Bytes: leaf.Bytes, Hash: hash})
-		if broken, ok := errors.AsType[*canonical.ChainError](err); ok { // Add has no other error
+		if broken, ok := errors.AsType[*canonical.ChainError](err); ok { // Add returns no other kind of error
 			return entryFailure(seq, broken.Reason)
 		}
 
-		_, entry, _ := journal.DecodeEntry(leaf.Bytes) // the chain has read it
+		_, entry, _ := journal.DecodeEntry(leaf.Bytes) // chain.Add has already decoded these bytes
 		if seq == 1 {
 			if err := v.checkOpening(entry.Opening); err != nil {
 				return err
 			}
-			// Apply sets these too. Setting them first lets an error about the opening itself name the case.
+			// Apply sets these fields too. Set them first, so that an error about the first entry can name the case.
 			folded.ID = entry.Opening.Case
 			folded.District = entry.Opening.District
 		}
@@ -190,7 +204,7 @@ func (v *verifier) checkEntries() error {
 		v.entries = append(v.entries, entry)
 		v.doc.Entries = append(v.doc.Entries, verifiedEntry(&entry, &folded))
 	}
-	if len(v.entries) == 0 { // the loop has then checked nothing against the seal
+	if len(v.entries) == 0 { // an empty proof would otherwise pass, with nothing checked
 		return i18n.NewError("the proof has no entries")
 	}
 
@@ -201,8 +215,9 @@ func (v *verifier) checkEntries() error {
 	return nil
 }
 
-// checkOpening checks that the first entry opens a case of the seal's district, under the proof's definition. It takes
-// the procedure and its version from there.
+// checkOpening verifies the first journal entry in the proof. The entry must open a case in the district that the
+// proof's checkpoint names, under the procedure definition that the proof includes. On success, checkOpening copies the
+// procedure's name and version to v.doc.
 func (v *verifier) checkOpening(opening *journal.Opening) error {
 	if opening == nil || opening.District != v.checkpoint.District {
 		return entryFailure(1, i18n.T("this entry does not open a case in the checkpoint's district"))
@@ -216,12 +231,12 @@ func (v *verifier) checkOpening(opening *journal.Opening) error {
 	return nil
 }
 
-// entryFailure says why a proof fails at one of its entries.
 func entryFailure(seq int64, why i18n.Text) error {
 	return i18n.NewError("entry %d: %v", seq, why)
 }
 
-// verifiedEntry describes an entry of a proof, and the case after it.
+// verifiedEntry returns the description of one journal entry for the result of [Verify]. It takes the entry, and the
+// case as it was just after that entry.
 func verifiedEntry(entry *journal.Entry, after *casefile.Case) auditview.VerifiedEntry {
 	shown := auditview.VerifiedEntry{
 		Seq:     entry.Seq,
@@ -240,13 +255,14 @@ func verifiedEntry(entry *journal.Entry, after *casefile.Case) auditview.Verifie
 	return shown
 }
 
-// checkTexts checks that the texts, if the proof has any, are those that the entries name.
+// checkTexts verifies the proof's procedure texts (titles and other wording) against the hashes in the journal entries.
+// The texts are optional, so a proof without them passes.
 func (v *verifier) checkTexts() error {
 	if len(v.proof.Texts) == 0 {
 		return nil
 	}
 
-	// Each entry that pins the case to a version names the texts of that version.
+	// The opening entry and each migration select a procedure version, and record the hash of that version's texts.
 	var textsHashes []string
 	for i := range v.entries {
 		if entry := &v.entries[i]; entry.Pins() != "" {
@@ -261,7 +277,9 @@ func (v *verifier) checkTexts() error {
 	return nil
 }
 
-// checkRecords checks that the seal covers each calendar and unit, and that each entry's calendar is among them.
+// checkRecords verifies the calendars and units that the proof quotes from the district's configuration log, and loads
+// them into v.configLog. The proof's checkpoint (a signed Merkle tree hash of the district's logs) must cover each
+// record. The proof must also include every calendar that its journal entries refer to.
 func (v *verifier) checkRecords() error {
 	notCovered := func(position int64) error {
 		return i18n.NewError("configuration log, record %d: the checkpoint does not cover this calendar or unit", position)
@@ -274,8 +292,7 @@ func (v *verifier) checkRecords() error {
 			wantKind = string(organisation.UnitFact)
 		}
 
-		// Bytes that cannot be decoded are no record of the register, and neither calendar nor unit. A record of
-		// another kind may well be sealed, but must not pass for one of these.
+		// Check the record's kind too, because a genuine record of another kind must not pass as a calendar or a unit.
 		rec, err := configlog.Decode(leaf.Bytes)
 		if err != nil {
 			return notCovered(leaf.Position)
@@ -302,7 +319,8 @@ func (v *verifier) checkRecords() error {
 	return nil
 }
 
-// checkValues checks each private value that the proof discloses, and adds it to its entry in the result.
+// checkValues verifies each personal value that the proof discloses, such as the applicant's name, against the salted
+// hash in its journal entry. It adds the verified values to v.doc.Entries.
 func (v *verifier) checkValues() error {
 	for _, value := range v.proof.Values {
 		if !v.isCommittedTo(value.Seq, value.Name, value.Salt, []byte(value.Value)) {
@@ -318,7 +336,8 @@ func (v *verifier) checkValues() error {
 	return nil
 }
 
-// isCommittedTo reports whether the proof has an entry seq that commits to a value under a name.
+// isCommittedTo reports whether entry number seq of the proof records the salted hash of value under the given name.
+// Journals hold only such hashes of personal data. It returns false if the proof has no such entry.
 func (v *verifier) isCommittedTo(seq int64, name string, salt, value []byte) bool {
 	if seq < 1 || seq > int64(len(v.entries)) {
 		return false
@@ -327,7 +346,7 @@ func (v *verifier) isCommittedTo(seq int64, name string, salt, value []byte) boo
 	return matchesCommitment(commitment, salt, value)
 }
 
-// entryHeader returns the seq and the previous hash that an encoded entry contains.
+// entryHeader decodes a journal entry, and returns its sequence number and the hash of the previous entry.
 func entryHeader(b []byte) (int64, [32]byte, error) {
 	prev, e, err := journal.DecodeEntry(b)
 	return e.Seq, prev, err

@@ -1,8 +1,12 @@
-// Package storecopy copies districts from one store into another, for a [Backup] or a [Restore]. It reads the
-// registers and logs in order and commits the same changes again, so it works between any two kinds of store, and
-// blocks no writer. [Verify] reads a copy back.
+// Package storecopy copies districts from one store to another. It implements the public package backup, which calls
+// [Backup], [Restore] and [Verify] and explains their errors to the operator. Package storecopy checks no permissions,
+// and its caller opens the stores.
 //
-// It checks no right and opens no file. Package backup does that, and explains the errors to an operator.
+// A copy is made by reading each district's configuration log and journal entries in order, and committing the same
+// changes to the destination. This works between any two kinds of store, and does not block writers in the source.
+//
+// A copy made with [store.BackupOptions.ForAudit] is called an audit copy. It has no personal values, attachments or
+// secrets, and it preserves errors in the original so that an auditor can find them.
 package storecopy
 
 import (
@@ -29,20 +33,18 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// copyPage is how many changes or summaries are copied at a time.
+// copyPage is the maximum number of case changes or case summaries that are copied in one write.
 const copyPage = 512
 
-// Backup copies the named districts, or the whole store, into an empty one: logs and registers up
-// to where they end at one instant, and what is stored with them. An audit copy gets no private values,
-// attachments or secret. Copying blocks no writer and holds no snapshot, because it reads immutable data
-// in the order of writing. It commits the same changes to the other store, which numbers the cases again.
+// Backup copies the named districts from a running engine's store into an empty store. If districts is nil, it copies
+// the whole store. The source can stay in use: Backup takes no snapshot and blocks no writer, because the logs that it
+// reads are append-only. The copy ends where the logs ended at one instant during the call.
 //
-// A value that is erased during the backup may be missing from the copy, although its Erased entry
-// is past the end. So if it finds such an entry, the backup continues to the current end of the logs.
+// A damaged case is copied as faithfully as the destination allows. Backup returns the keys of all such cases.
 //
-// A damaged case is copied as it is, as far as a store accepts that, and is returned in damaged.
-//
-// With opts.Leave, it first closes the named districts in the original. They stay closed if the copy then fails.
+// With opts.ForAudit, the copy is for an auditor, and gets no personal values, attachments or secrets. With opts.Leave,
+// the districts are moving to another database, so Backup first closes them to further work in the source. They stay
+// closed if the copy then fails.
 func Backup(
 	ctx context.Context, from *node.Node, to store.Store, districts []string, opts store.BackupOptions,
 ) (result store.BackupResult, damaged []store.Key, err error) {
@@ -54,7 +56,7 @@ func Backup(
 		return result, nil, &OccupiedError{District: existing[0].Name}
 	}
 
-	// Districts that move out are closed first, so that nothing is written after the end of their copy.
+	// Close districts that are being relocated first, so that nothing is written to them after they have been copied.
 	cause := configlog.Restored
 	if opts.Leave {
 		cause = configlog.Left
@@ -68,8 +70,9 @@ func Backup(
 		return c.result, nil, err
 	}
 
-	// The restore item makes whoever first writes to the copy begin an epoch. With the cause Left, the districts stay
-	// closed instead, and a restore treats them as moving. An audit copy is only for reading, and gets no such item.
+	// Mark the copy as a backup. The first engine that writes to it then records the restore, which begins a new epoch
+	// (generation of the database). The districts of a relocation instead stay closed until they are restored. An audit
+	// copy needs no mark, because it is read-only.
 	if !opts.ForAudit {
 		pending := configlog.Epoch{Cause: cause, Since: c.result.At}
 		if err := epoch.WriteRestoreItem(ctx, to, pending); err != nil {
@@ -82,7 +85,8 @@ func Backup(
 		}
 	}
 
-	// The mark freezes the copy at the time it was made, and must be the last write. Not every kind of store has one.
+	// Record the time as of which the copy was made, if the store supports that. This must be the last write, because
+	// any later write removes the record.
 	if marker, ok := to.(store.CopyMarker); ok {
 		err = marker.MarkAsCopy(ctx, c.result.Copy)
 	}
@@ -101,7 +105,10 @@ func newCopier(from *node.Node, to store.Store, districts []string, opts store.B
 	}
 }
 
-// run makes the copy.
+// run copies the districts from c.from to c.to, and fills in c.result.
+//
+// If personal data is erased during the copy, the copy may lack both the data and the journal entry that records the
+// erasure. The data would then seem lost, so run keeps copying new entries until a round ends without a new erasure.
 func (c *copier) run(ctx context.Context) error {
 	if err := c.readStart(ctx); err != nil {
 		return err
@@ -124,57 +131,61 @@ func (c *copier) run(ctx context.Context) error {
 	return c.findLostValues(ctx)
 }
 
-// names returns the districts that have been copied, sorted.
+// names returns the sorted names of the districts that are being copied.
 func (c *copier) names() []string { return slices.Sorted(maps.Keys(c.logs)) }
 
-// copier is a running backup or restore.
+// copier holds the state of one backup or restore.
 type copier struct {
 	from, to *node.Node
-	// live is whichever of the two is in use. It knows who needs a file, even in districts that are not copied.
+	// live is the node of the database in use: from in a backup, and to in a restore. It is asked whether a case still
+	// needs an uploaded file, because it also has the districts that are not being copied.
 	live *node.Node
 
-	districts []string            // nil for all
-	options   store.BackupOptions // its Attachments receive the copies
+	districts []string            // the districts to copy, or nil for all
+	options   store.BackupOptions // options.Attachments is the destination for uploaded files
 	result    store.BackupResult
 	logs      map[string]*copiedLog
-	// erased are the Erased entries copied so far.
+	// erased holds the entries copied so far that record an erasure of personal data.
 	erased []erasure
-	// items are read before the logs, because readers write items before their cursors.
+	// items holds the source's key-value items. They are read before the logs, because background work writes its items
+	// before it advances the cursor that records its progress.
 	items   kv.Snapshot
-	missing map[journal.Commitment]bool // attachments without a file
-	// isCalledOff is true if a district returns as it left, without what was done elsewhere.
+	missing map[journal.Commitment]bool // uploaded files that neither the source nor the destination has
+	// isCalledOff is true if the restore cancels a relocation: a district returns in the state in which it left,
+	// without any work that was done in the other database.
 	isCalledOff bool
 }
 
-// erasure is an Erased entry of a case.
+// erasure is a journal entry that records the erasure of personal data, together with the key of its case.
 type erasure struct {
 	key   store.Key
 	entry journal.Entry
 }
 
-// copiedLog is how far the log of a district has been copied.
+// copiedLog tracks the progress of copying one district.
 type copiedLog struct {
-	// District has the ends of the log and of the register, up to which they are being copied.
+	// District holds the positions up to which the district's log and its configuration log are being copied.
 	store.District
-	cursors map[string]int64 // of its readers
+	cursors map[string]int64 // the source's cursors for background work, by name
 	cases   map[uuid.UUID]*copiedCase
 	sum     logSum
-	epoch   time.Time // of the last epoch that was copied
+	epoch   time.Time // the time of the last copied epoch record, which marks a restore or a similar break
 }
 
-// copiedCase is how far a case has been copied.
+// copiedCase tracks the progress of copying one case. The seq and at fields describe the last entry copied.
 type copiedCase struct {
 	seq int64
 	at  time.Time
-	// seqAtStart is the case's sequence before the end of the log was fixed. The row after
-	// any earlier entry will be overwritten, so it need not be complete.
+	// seqAtStart is the number of entries that the case had when the copy began. Until that many are copied, the case's
+	// database row need not be complete, because it will be overwritten.
 	seqAtStart int64
-	isDamaged  bool            // an entry, a private value or the row is lost or altered
-	absent     []expectedValue // the private values that were not found, whether erased or lost
+	isDamaged  bool            // an entry, a personal value or the case's row is lost or altered
+	absent     []expectedValue // personal values that were not found, whether erased or lost
 }
 
-// readStart reads the data that must not be newer than the logs: the cursors, how far each case is, and the items. It
-// runs before the ends of the copy are fixed, so that, for example, no cursor points beyond a copied log.
+// readStart reads the data that must not be newer than the copied logs: the cursors of background work, the length of
+// each case's journal, and the key-value items. It must run before copyToEnd decides where the logs end. Otherwise a
+// cursor, for example, could point past the end of a copied log.
 func (c *copier) readStart(ctx context.Context) error {
 	districts, err := c.from.Store.Districts(ctx, c.districts...)
 	if err != nil {
@@ -201,7 +212,7 @@ func (c *copier) readStart(ctx context.Context) error {
 	return err
 }
 
-// logOf returns the progress of a district, which it creates on first use.
+// logOf returns the record that tracks the copying of a district, and creates the record on first use.
 func (c *copier) logOf(district string) *copiedLog {
 	if c.logs[district] == nil {
 		c.logs[district] = &copiedLog{
@@ -214,7 +225,7 @@ func (c *copier) logOf(district string) *copiedLog {
 	return c.logs[district]
 }
 
-// caseOf returns the progress of a case, which it creates on first use.
+// caseOf returns the record that tracks the copying of a case, and creates the record on first use.
 func (l *copiedLog) caseOf(id uuid.UUID) *copiedCase {
 	if l.cases[id] == nil {
 		l.cases[id] = &copiedCase{}
@@ -222,8 +233,11 @@ func (l *copiedLog) caseOf(id uuid.UUID) *copiedCase {
 	return l.cases[id]
 }
 
-// copyToEnd copies the definitions, and the registers and logs up to where they end now. again reports that values were
-// erased meanwhile. The copy may then lack a value without the entry that explains why, so it must go on.
+// copyToEnd copies the procedure definitions, and then copies each district's configuration log and journal entries up
+// to their current ends. It continues from where the previous call stopped.
+//
+// It returns true if personal data was erased in the source meanwhile. The copy may then lack both that data and the
+// entry that records the erasure, so the caller must call copyToEnd again.
 func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 	c.result.At, err = c.from.Clock.Trusted(ctx)
 	if err != nil {
@@ -234,7 +248,7 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 		return false, err
 	}
 
-	// The definitions are read after the ends are fixed, so they include every version that the copy names.
+	// Read the definitions after the ends of the logs, so that they include every version that a copied entry uses.
 	if err := c.copyDefinitions(ctx); err != nil {
 		return false, err
 	}
@@ -244,8 +258,8 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 		totalEntries += end.Log
 	}
 	for _, end := range ends {
-		// An entry may be dated after the time that was read above, as when it was written since. The copy must not be
-		// dated before what it contains.
+		// The copy must not be dated before its contents. An entry may be later than the time read above, for example
+		// if it was written in between.
 		c.result.At = calendar.Later(c.result.At, end.Last)
 		log := c.logOf(end.Name)
 		copied := log.District
@@ -262,7 +276,8 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 	return c.hasErasureAfter(ctx, ends)
 }
 
-// hasErasureAfter reports whether a log of the original has an Erased entry after the given end.
+// hasErasureAfter reports whether the source has recorded an erasure of personal data after the log positions in ends,
+// which has one element for each district.
 func (c *copier) hasErasureAfter(ctx context.Context, ends []store.District) (bool, error) {
 	for _, end := range ends {
 		for rec, err := range c.from.Store.Log(ctx, end.Name, end.Log) {
@@ -272,7 +287,7 @@ func (c *copier) hasErasureAfter(ctx context.Context, ends []store.District) (bo
 
 			entry, err := record.DecodeEntry(rec)
 			if err != nil {
-				continue // the damage is beyond the end of the copy
+				continue // the damaged entry is past the end of the copy
 			}
 			if entry.Kind == journal.Erased {
 				return true, nil
@@ -282,8 +297,11 @@ func (c *copier) hasErasureAfter(ctx context.Context, ends []store.District) (bo
 	return false, nil
 }
 
-// copyConfigLog copies the records of a district's register after a position, up to log.Register. With the first ones it
-// copies the secret, except to an audit copy.
+// copyConfigLog copies the new records of a district's configuration log. It starts after the given position, and ends
+// at position log.ConfigLog.
+//
+// The first record creates the district in the destination, so copyConfigLog then copies the district's secret key too.
+// A copy for auditors does not get the key.
 func (c *copier) copyConfigLog(ctx context.Context, log *copiedLog, after int64) error {
 	var records []store.ConfigLogRecord
 	for rec, err := range c.from.Store.ConfigLog(ctx, log.Name, after) {
@@ -296,12 +314,13 @@ func (c *copier) copyConfigLog(ctx context.Context, log *copiedLog, after int64)
 
 		log.sum.configLog.Write(rec.Bytes)
 		records = append(records, rec)
-		// prepareChange needs the time of the last epoch, because a store refuses a change that does not name it.
+		// An epoch record marks a restore or relocation. Remember the time of the last one for prepareChange, because a
+		// store refuses a change that does not state it.
 		if rec.Kind == store.EpochKind {
 			log.epoch = rec.At
 		}
 	}
-	// The register need not have grown since an earlier round of copyToEnd, or since a returning district left.
+	// There may be no new records since an earlier call of copyToEnd, or since a returning district was relocated.
 	if len(records) == 0 {
 		return nil
 	}
@@ -309,8 +328,9 @@ func (c *copier) copyConfigLog(ctx context.Context, log *copiedLog, after int64)
 		return err
 	}
 
-	// The first record creates the district with a new secret. The copy needs the original's, from which the
-	// applicants' handles and the key of the seals derive. An auditor must not get it.
+	// Appending the first record created the district with a new secret. Replace it with the original, because the
+	// hashes by which applicants are searched and the key that signs checkpoints are derived from it. An auditor must
+	// not get it.
 	isNewDistrict := after == 0
 	if !isNewDistrict || c.options.ForAudit {
 		return nil
@@ -322,7 +342,8 @@ func (c *copier) copyConfigLog(ctx context.Context, log *copiedLog, after int64)
 	return c.to.Store.SetSecret(ctx, log.Name, secret)
 }
 
-// finish writes what depends on the copied logs, such as summaries, cursors, erasures and items. It completes c.result.
+// finish runs after the logs have been copied, and completes the copy and c.result. It writes the case summaries, the
+// cursors of background work and the key-value items, and repeats any erasures of personal data.
 func (c *copier) finish(ctx context.Context) error {
 	for _, log := range c.logs {
 		c.result.Districts++
@@ -330,7 +351,7 @@ func (c *copier) finish(ctx context.Context) error {
 			return err
 		}
 	}
-	if !c.options.ForAudit { // an audit copy has nothing to erase
+	if !c.options.ForAudit { // an audit copy has no personal data to erase
 		if err := c.repeatErasures(ctx); err != nil {
 			return err
 		}
@@ -345,21 +366,25 @@ func (c *copier) finish(ctx context.Context) error {
 		c.result.Sum = c.logs[name].sum.chain(c.result.Sum, name)
 	}
 
-	// A virtual clock may have been advanced beyond the last entry, and the copy's must be advanced as far. A real
-	// clock is not part of the data.
+	// A virtual clock may have been advanced past the last entry, so advance the copy's clock equally far. A real clock
+	// needs no copying.
 	if !c.from.Virtual {
 		return nil
 	}
 	err := c.to.Store.Advance(ctx, c.result.At)
-	if errors.Is(err, store.ErrNotVirtual) { // the source is a backup, whose real clock only stands still
+	if errors.Is(err, store.ErrNotVirtual) { // the source only seemed virtual: it is a backup, whose clock stands still
 		return nil
 	}
 	return err
 }
 
-// finishDistrict writes what depends on the log of one district.
+// finishDistrict completes the copy of one district, after its log has been copied. It copies the case summaries (the
+// rows for lists and reports), and the cursors in which background jobs record their progress.
+//
+// A copy for auditors also gets a checkpoint (a signed hash of the logs), and the result of the source's integrity
+// check.
 func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
-	// An audit copy can neither sign a seal nor check how the original is stored, so it is given both results.
+	// An audit copy has no secret to sign with, and cannot inspect the source's tables, so do both for it now.
 	if c.options.ForAudit {
 		if err := cmp.Or(c.checkpointCopy(ctx, log.District), c.copyDamage(ctx, log.Name)); err != nil {
 			return err
@@ -369,12 +394,13 @@ func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 		return err
 	}
 
-	// With these cursors, background work goes on from where it was. An audit copy does no such work, and gets no
-	// cursors of subscriptions. It does need the engine's: the audit reads which corrections must have reached the
-	// cases, and a projection which messages have been delivered.
+	// Copy the cursors, so that background work continues where it stopped. An audit copy delivers no events, so it
+	// gets no cursors of subscriptions. It does need two others. The audit checks CorrectionCursor, which says which
+	// configuration changes have reached the cases. Queries read DeliveryCursor, which says which messages between
+	// cases have been delivered.
 	//
-	// The cursors of the summaries and of their renewal are left to copySummaries. The cursor of the epochs that were
-	// queued for a subscription is not copied: without it, the subscription goes by its position in the log.
+	// copySummaries handles the cursors for summaries. A subscription also has a cursor for the restores of which it
+	// has been told. That one is not copied, because without it the subscription falls back on its position in the log.
 	for reader, position := range log.cursors {
 		isOfEngine := reader == store.DeliveryCursor || reader == store.CorrectionCursor
 		isCopiedSubscription := subscription.IsCursor(reader) && !c.options.ForAudit
@@ -388,20 +414,21 @@ func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 	return nil
 }
 
-// repeatErasures erases from the copy what the copied Erased entries name. A value or an attachment may have been
-// copied before it was erased in the original.
+// repeatErasures deletes from the copy all personal values and uploaded files that the copied journals record as
+// erased. This is needed because the data may have been copied just before it was erased in the source.
 func (c *copier) repeatErasures(ctx context.Context) error {
 	for _, erased := range c.erased {
 		if err := c.to.Cases.EraseOwn(ctx, erased.key, &erased.entry); err != nil {
 			return err
 		}
-		// If a damaged case hides who else uses the files, they stay until a backup after the repair.
+		// A file is removed only if no other case uses it. If a damaged case makes that impossible to tell, keep the
+		// files. A backup that is made after the repair removes them.
 		err := c.live.Cases.RemoveAttachments(ctx, c.options.Attachments, erased.key, &erased.entry)
 		if ignoreDamage(err) != nil {
 			return err
 		}
 
-		// An erased attachment does not count as missing.
+		// An erased file does not count as missing.
 		for _, file := range record.FilesOf(erased.entry.Documents) {
 			delete(c.missing, file)
 		}
@@ -409,7 +436,8 @@ func (c *copier) repeatErasures(ctx context.Context) error {
 	return nil
 }
 
-// moveCursor moves a cursor of the copy forward. It has moved before if the district is returning.
+// moveCursor advances the destination's cursor for the named reader (a background job) to the given position. The
+// cursor may already exist, if the district is returning to a database that it once left.
 func (c *copier) moveCursor(ctx context.Context, district, reader string, to int64) error {
 	at := cursor.New(c.to.Store, district, reader)
 	if err := at.Load(ctx); err != nil {
@@ -418,7 +446,9 @@ func (c *copier) moveCursor(ctx context.Context, district, reader string, to int
 	return at.MoveTo(ctx, to)
 }
 
-// copyDamage records in an audit copy what [CheckDistrict] finds in the original.
+// copyDamage runs the source store's integrity check for a district, and saves any corruption that it finds in a copy
+// for auditors. The check covers derived data, such as totals. The copy computes that data afresh, so the auditor would
+// otherwise never see the corruption.
 func (c *copier) copyDamage(ctx context.Context, district string) error {
 	err := CheckDistrict(ctx, c.from.Store, district)
 	if damage, ok := errors.AsType[*store.CorruptError](err); ok {
@@ -427,11 +457,12 @@ func (c *copier) copyDamage(ctx context.Context, district string) error {
 	return err
 }
 
-// copySummaries copies the summaries that match the last copied entry of their case and are not dated after the copy,
-// and rebuilds the others.
+// copySummaries gives the copy a district's case summaries, the rows from which lists and reports are answered. It
+// copies each summary that matches the copied journal, and recomputes the others. It also sets the cursors that record
+// how far the summaries are up to date.
 //
-// An audit copy must not repair anything. It gets the summaries and their cursors as they are, except where a summary
-// was renewed during the copy, or both it and its case are ahead of the copy.
+// A copy for auditors must not hide errors, so it gets even wrong summaries and cursors unchanged. Its summaries are
+// recomputed only if the source updated them during the copy.
 func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 	toRebuild, err := c.copyStoredSummaries(ctx, log)
 	if err != nil {
@@ -446,16 +477,16 @@ func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 		return err
 	}
 
-	// The audit reads from this cursor how much of the register the summaries claim to reflect. Another copy does
-	// without it, because a node that finds it missing or behind renews the summaries of the open cases.
+	// The audit needs this cursor to know how much of the configuration log the summaries claim to reflect. An ordinary
+	// copy can do without it, because an engine that finds it missing or behind recomputes the summaries of open cases.
 	if c.options.ForAudit {
 		if err := c.moveCursor(ctx, log.Name, store.RenewalCursor, log.cursors[store.RenewalCursor]); err != nil {
 			return err
 		}
 	}
 
-	// If every case has its summary, the cursor moves to the end of the log. Otherwise, and in an audit copy, it stays
-	// where the original's was, and queries read the later cases themselves.
+	// If every case has a summary, move the cursor to the end of the log. Otherwise, and in an audit copy, keep the
+	// source's position. Queries then read the cases with later entries from their journals.
 	summarised := log.cursors[store.SummaryCursor]
 	if isComplete && !c.options.ForAudit {
 		summarised = log.Log
@@ -463,11 +494,11 @@ func (c *copier) copySummaries(ctx context.Context, log *copiedLog) error {
 	return c.moveCursor(ctx, log.Name, store.SummaryCursor, summarised)
 }
 
-// copyStoredSummaries copies those summaries of the original that fit the copy. It returns the cases whose summaries
-// must be rebuilt.
+// copyStoredSummaries copies those of a district's case summaries (the rows from which lists and reports are answered)
+// that summaryFits accepts. It returns the cases whose summaries must be recomputed instead.
 func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toRebuild map[uuid.UUID]bool, err error) {
-	// A summary that the original lacks is rebuilt too, except in an audit copy, which must not repair anything. seq is
-	// 0 if readStart saw a row of which the log has no entry, and then there is nothing to summarise.
+	// Start with every copied case, so that summaries that the source lacks are computed too. Do not do so for an audit
+	// copy, which must not repair anything. Skip a case if none of its entries was copied (seq is 0).
 	toRebuild = map[uuid.UUID]bool{}
 	for id, copied := range log.cases {
 		if copied.seq > 0 && !c.options.ForAudit {
@@ -481,16 +512,16 @@ func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toReb
 		if err != nil {
 			return nil, err
 		}
-		// The key of the next page is taken before the sort below changes the order. The last page may be empty.
+		// Take the key for the next page before the sort below changes the order. The last page may be empty.
 		if len(page) > 0 {
 			query.After = new(page[len(page)-1].PageKey(query.Order))
 		}
 
-		// Summarise needs its rows sorted by case.
+		// Summarise requires the summaries to be sorted by case.
 		slices.SortFunc(page, func(a, b store.Summary) int { return record.CompareIDs(a.Case, b.Case) })
 		var kept []store.Summary
 		for _, summary := range page {
-			// copiedSeq is 0 for a case that was opened after the end of the copy, which needs no summary there.
+			// copiedSeq is 0 for a case that was opened after the end of the copy. Such a case needs no summary.
 			copiedSeq := log.caseOf(summary.Case).seq
 			fits, err := c.summaryFits(ctx, log.Name, &summary, copiedSeq)
 			if err != nil {
@@ -504,7 +535,7 @@ func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toReb
 			}
 		}
 
-		// From 0 to 0 moves no cursor. copySummaries moves it once all summaries are stored.
+		// Passing 0 and 0 leaves the cursor unchanged. copySummaries moves it after all summaries are stored.
 		if err := c.to.Store.Summarise(ctx, log.Name, store.SummaryCursor, 0, 0, kept); err != nil {
 			return nil, err
 		}
@@ -514,12 +545,17 @@ func (c *copier) copyStoredSummaries(ctx context.Context, log *copiedLog) (toReb
 	}
 }
 
-// summaryFits reports whether a summary is copied as it is, when its case has been copied up to the entry copiedSeq.
+// summaryFits reports whether a case's stored summary (its row for lists and reports) can be copied unchanged. The
+// source stays in use, so a summary may be older or newer than the copied journal, which ends at entry number
+// copiedSeq.
+//
+// An ordinary backup takes a summary only if it reflects exactly the copied entries, and is not dated after the copy. A
+// copy for auditors also takes outdated and wrong summaries, so that the auditor can see them.
 func (c *copier) summaryFits(
 	ctx context.Context, district string, summary *store.Summary, copiedSeq int64,
 ) (bool, error) {
-	// A summary that was renewed while the copy was made has figures of a time that the copy does not reach. One that is
-	// dated later than now is wrong instead, and an auditor must see it.
+	// A summary that was refreshed during the copy has statistics for a time after the copy, so it does not fit. But a
+	// summary that is dated in the future is wrong, and an auditor must see it.
 	if summary.CountedAt.After(c.result.At) {
 		now, err := c.from.Clock.Trusted(ctx)
 		if err != nil {
@@ -528,8 +564,6 @@ func (c *copier) summaryFits(
 		return c.options.ForAudit && summary.CountedAt.After(now), nil
 	}
 
-	// A backup takes only the summary of the last copied entry. An audit copy also takes one that is behind, because it
-	// must show the summaries as they are.
 	if !c.options.ForAudit {
 		return summary.Seq == copiedSeq, nil
 	}
@@ -537,7 +571,8 @@ func (c *copier) summaryFits(
 		return true, nil
 	}
 
-	// The summary is ahead of the copy. Unless its case is ahead too, the summary is wrong, and the auditor must see it.
+	// The summary is ahead of the copy. That is legitimate if the case has gained entries since it was copied.
+	// Otherwise the summary is wrong, and the auditor must see it.
 	rows, err := c.from.Store.Rows(ctx, []store.Key{{District: district, Case: summary.Case}})
 	if err != nil {
 		return false, err
@@ -545,8 +580,9 @@ func (c *copier) summaryFits(
 	return rows[0].Seq <= copiedSeq, nil
 }
 
-// rebuildSummaries computes the summaries of some cases from the copy, and stores them there. A case that cannot be
-// summarised does not fail the copy: it is logged, and isComplete is false.
+// rebuildSummaries computes the summaries (the rows for lists and reports) of the given cases from their copied
+// journals, and stores them in the copy. If a case cannot be summarised, the failure is logged and isComplete is false,
+// but no error is returned.
 func (c *copier) rebuildSummaries(
 	ctx context.Context, district string, cases map[uuid.UUID]bool,
 ) (isComplete bool, err error) {
@@ -557,7 +593,8 @@ func (c *copier) rebuildSummaries(
 
 	var failures concurrent.Errors
 	ids := slices.SortedFunc(maps.Keys(cases), record.CompareIDs)
-	summaries, _ := c.to.Summaries.Build(ctx, state, ids, c.result.At, &failures, nil) // failures has the failed ids
+	// Build adds its errors to failures.
+	summaries, _ := c.to.Summaries.Build(ctx, state, ids, c.result.At, &failures, nil)
 	failure := failures.Join()
 	if failure != nil {
 		c.from.Log.WarnContext(ctx, "cannot summarise a case", "district", district, "error", failure)
@@ -569,10 +606,11 @@ func (c *copier) rebuildSummaries(
 	return failure == nil, nil
 }
 
-// checkpointCopy gives an audit copy the seal of a district as far as it was copied. The copy lacks the secret, so it could
-// not sign one itself.
+// checkpointCopy stores a checkpoint (a signed hash of the district's logs) in a copy for auditors. The copy cannot
+// sign one later, because it lacks the district's secret key. The district argument gives the log positions up to which
+// the checkpoint extends.
 func (c *copier) checkpointCopy(ctx context.Context, district store.District) error {
-	// A copy of an audit copy keeps the seal that it has.
+	// If the source is itself an audit copy, it cannot sign either, so pass on the checkpoint that it holds.
 	inherited, err := kv.Checkpoint.Bytes(ctx, c.from.Store, district.Name, "")
 	if err != nil {
 		return err
@@ -585,7 +623,7 @@ func (c *copier) checkpointCopy(ctx context.Context, district store.District) er
 	if err != nil {
 		return err
 	}
-	signed, err := trees.Checkpoint(ctx, false) // the original is no audit copy, so it signs with its secret
+	signed, err := trees.Checkpoint(ctx, false) // false: the source is not an audit copy, so it can sign
 	if err != nil {
 		return err
 	}

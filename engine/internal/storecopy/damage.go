@@ -19,7 +19,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// FindDamaged returns the damaged cases of the named districts, or of all. It reads every journal.
+// FindDamaged returns the damaged cases, such as those with a lost or altered journal entry, in the named districts. If
+// districts is nil, it searches all districts. It is slow, because it reads every journal.
 func FindDamaged(ctx context.Context, s store.Store, districts []string) (damaged []store.Key, err error) {
 	heads, err := s.Districts(ctx, districts...)
 	if err != nil {
@@ -36,9 +37,11 @@ func FindDamaged(ctx context.Context, s store.Store, districts []string) (damage
 	return damaged, nil
 }
 
-// NoteDamaged names some damaged cases by their rows in s. That is the store of n, or a backup that was just made of it
-// or restored into it. The background work of n then checks those cases in its own store, and raises the alert if they
-// are damaged there.
+// NoteDamaged follows up on damaged cases that a backup or a restore has found. It asks the node's background work to
+// check each case, which raises an alert if the case is also damaged in the live database.
+//
+// It returns each case's district and public number, for the report to the operator. It looks up the numbers in the
+// given store, which is either the live database or the backup.
 func NoteDamaged(ctx context.Context, n *node.Node, s store.Store, keys []store.Key) ([]view.DamagedCase, error) {
 	var damaged []view.DamagedCase
 	for _, key := range keys {
@@ -52,7 +55,8 @@ func NoteDamaged(ctx context.Context, n *node.Node, s store.Store, keys []store.
 	return damaged, nil
 }
 
-// damagedCases returns the cases in which the copy has met damage, sorted.
+// damagedCases returns the cases that were found to be damaged while they were copied, sorted by district and ID. This
+// includes a case if fewer entries were copied than its row claimed.
 func (c *copier) damagedCases() (damaged []store.Key) {
 	for _, district := range c.names() {
 		var ids []uuid.UUID
@@ -67,7 +71,8 @@ func (c *copier) damagedCases() (damaged []store.Key) {
 	return damaged
 }
 
-// ignoreDamage returns err, or nil if it only reports damage.
+// ignoreDamage returns nil if err is [store.ErrCorrupt], and otherwise returns err. It lets a backup or restore
+// continue past a damaged case.
 func ignoreDamage(err error) error {
 	if errors.Is(err, store.ErrCorrupt) {
 		return nil
@@ -75,8 +80,9 @@ func ignoreDamage(err error) error {
 	return err
 }
 
-// soundEntry decodes a record. It returns nil for a damaged one, even if it can be decoded, because a wrong time or a
-// false erasure would harm other cases.
+// soundEntry decodes a stored journal entry, or returns nil if the entry is damaged. An entry with the wrong hash or
+// sequence number counts as damaged even if it can be decoded. Acting on a wrong time or a false erasure in such an
+// entry could harm other cases.
 func soundEntry(rec store.Record) *journal.Entry {
 	if rec.Hash != canonical.Hash(rec.Bytes) {
 		return nil
@@ -85,22 +91,26 @@ func soundEntry(rec store.Record) *journal.Entry {
 	if err != nil {
 		return nil
 	}
-	if entry.Seq != rec.Seq { // as after a repair with the wrong entry
+	if entry.Seq != rec.Seq { // for example, a repair has inserted the wrong entry
 		return nil
 	}
 	return &entry
 }
 
-// unknownTime stands for the time of a damaged entry. It precedes every real one, and so moves no clock.
+// unknownTime is used as the time of a damaged journal entry. It is earlier than any real entry, so that committing it
+// does not advance the destination's clock.
 var unknownTime = time.Unix(1, 0).UTC()
 
-// placeholder stands for the bytes of an entry that has lost them.
+// placeholder is written to a copy in place of a journal entry whose bytes are lost.
 const placeholder = "lost"
 
-// records yields a log after a position. A store accepts neither a gap nor an empty entry, so each gets a placeholder.
-// The other entries thereby keep their positions, and the case stays damaged until it is repaired.
+// records yields the journal entries to copy from a district's log, starting after the given position.
+//
+// A store accepts neither gaps in the log nor empty entries, so each lost entry is replaced with a placeholder. The
+// other entries thus keep their positions, and the affected case stays damaged until it is repaired. A copy for
+// auditors gets no placeholders, because it must show the damage as it is.
 func (c *copier) records(ctx context.Context, log *copiedLog, after int64) iter.Seq2[store.Record, error] {
-	if c.options.ForAudit { // an auditor must get nothing that the original does not have
+	if c.options.ForAudit { // an auditor must not get anything that the original lacks
 		return c.from.Store.Log(ctx, log.Name, after)
 	}
 
@@ -126,7 +136,9 @@ func (c *copier) records(ctx context.Context, log *copiedLog, after int64) iter.
 	}
 }
 
-// storableRecords is [store.Cases.Log], but goes on after a row with a malformed column, whose hash it clears.
+// storableRecords yields a district's journal entries after a log position, like [store.Cases.Log], but in a form that
+// another store will accept. It replaces empty bytes with a placeholder. If a row has a malformed column, it clears the
+// row's hash to mark the damage, and continues instead of failing.
 func storableRecords(ctx context.Context, s store.Store, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		for rec, err := range s.Log(ctx, district, after) {
@@ -149,21 +161,25 @@ func storableRecords(ctx context.Context, s store.Store, district string, after 
 	}
 }
 
-// gapFiller finds out which entries belong in the gaps of a district's log.
+// gapFiller makes placeholders for journal entries that are missing from a district's log, so that a damaged log can
+// still be copied. It works out which case each missing position belonged to.
 type gapFiller struct {
 	store    store.Store
 	district string
-	lost     []lostEntry // read at the first gap; those that must come soonest are first
+	lost     []lostEntry // loaded at the first gap; sorted in the probable order of their log positions
 }
 
-// lostEntry is an entry that a case's row counts, and that its journal lacks.
+// lostEntry describes an entry that is missing from a case's journal. It is known to have existed because the case's
+// row or a later entry has a sequence number at least as high.
 type lostEntry struct {
 	row           store.Row
 	seq           int64
-	after, before int64 // its position was between these
+	after, before int64 // the entry's log position was strictly between these two
 }
 
-// fill returns the placeholder for a position. Call it for each gap, in order.
+// fill returns a placeholder for the journal entry that is missing at a position of the district's log. Call it once
+// for each missing position, in ascending order. It returns a [*store.CorruptError] if no case is known to lack an
+// entry there.
 func (g *gapFiller) fill(ctx context.Context, position int64) (store.Record, error) {
 	if g.lost == nil {
 		if err := g.findLost(ctx); err != nil {
@@ -172,7 +188,7 @@ func (g *gapFiller) fill(ctx context.Context, position int64) (store.Record, err
 	}
 
 	i := slices.IndexFunc(g.lost, func(lost lostEntry) bool { return lost.after < position })
-	if i < 0 { // the case's row is gone too
+	if i < 0 { // the case's row is lost too
 		return store.Record{}, &store.CorruptError{District: g.district, Why: canonical.Missing}
 	}
 	lost := g.lost[i]
@@ -180,7 +196,8 @@ func (g *gapFiller) fill(ctx context.Context, position int64) (store.Record, err
 	return store.Record{Case: lost.row.Case, Seq: lost.seq, Position: position, Bytes: []byte(placeholder)}, nil
 }
 
-// findLost lists the lost entries of the district.
+// findLost sets g.lost to the entries that are missing from the district's journals. It sorts them into the order in
+// which they were probably written.
 func (g *gapFiller) findLost(ctx context.Context) error {
 	keys, err := FindDamaged(ctx, g.store, []string{g.district})
 	if err != nil {
@@ -202,7 +219,8 @@ func (g *gapFiller) findLost(ctx context.Context) error {
 		}
 	}
 
-	// Nothing in the log follows the last entry of a case, but its row has its time.
+	// If a case has lost its last entry, no later entry limits the position. Order such entries by the time in the
+	// case's row.
 	slices.SortStableFunc(g.lost, func(a, b lostEntry) int {
 		return cmp.Or(
 			cmp.Compare(a.before, b.before),
@@ -213,9 +231,12 @@ func (g *gapFiller) findLost(ctx context.Context) error {
 	return nil
 }
 
-// numberOfLostRow returns the number of a case that has lost its row, or zero. The copy counts its cases again, so
-// without it the later cases of the same series would change their numbers. The store's index of numbers still has
-// it, and is asked for each unused number next to one that is in use.
+// numberOfLostRow recovers the public number of a case whose database row is lost. It returns the zero Number if it
+// cannot. The number matters because the destination numbers the copied cases by counting them, and a gap would shift
+// all later numbers.
+//
+// The source's index of numbers may still know the case. Numbers are consecutive, so numberOfLostRow looks up the
+// unused neighbours of the numbers in use.
 func (c *copier) numberOfLostRow(ctx context.Context, district string, id uuid.UUID) (store.Number, error) {
 	isUsed := map[store.Number]bool{}
 	for row, err := range store.All(ctx, c.from.Store, store.Query{District: district}) {

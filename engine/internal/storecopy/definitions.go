@@ -14,9 +14,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// districtDefinitions returns those of all that the copied districts have run or given opinions on, with the children
-// that they were compiled against. It leaves out rules that the receiving store has already, even with other texts, so
-// that a district does not reword the procedures of the province that it joins.
+// districtDefinitions selects the procedure definitions that a copy of c.districts needs, from all those in the source.
+// It selects the versions that the districts have adopted, the versions of cases that other districts sent them, and
+// the procedures of their child cases.
+//
+// It omits a definition if the destination already has the same rules, even with different wording. Otherwise an
+// arriving district would reword the procedures of the districts that are already there.
 func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition) ([]store.Definition, error) {
 	isNeeded := map[catalogue.Version]bool{}
 	for _, district := range c.districts {
@@ -26,7 +29,7 @@ func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition
 		}
 		addAdoptedVersions(records, isNeeded)
 
-		// This reads the whole log, so it is skipped for a district that no other district can have asked.
+		// addAskingVersions reads the whole log, so skip it if no other district can have sent a request here.
 		if slices.ContainsFunc(records, admitsRequests) {
 			if err := addAskingVersions(ctx, c.from.Store, district, isNeeded); err != nil {
 				return nil, err
@@ -41,7 +44,8 @@ func (c *copier) districtDefinitions(ctx context.Context, all []store.Definition
 	return c.from.Machines.ToTransfer(ctx, all, existing, isNeeded)
 }
 
-// copyDefinitions copies the procedures: all of them for a whole store, and otherwise those that the districts need.
+// copyDefinitions copies the procedure definitions to the destination. It copies all of them if the whole store is
+// being copied, and otherwise only those that c.districts need.
 func (c *copier) copyDefinitions(ctx context.Context) error {
 	definitions, err := c.from.Store.ListDefinitions(ctx, 0)
 	if err != nil {
@@ -57,12 +61,13 @@ func (c *copier) copyDefinitions(ctx context.Context) error {
 	return c.to.Store.PutDefinitions(ctx, definitions)
 }
 
-// addAdoptedVersions adds to a set the versions that the records of a register put in force, now or later.
+// addAdoptedVersions finds the procedure versions that a district has adopted, given the records of its configuration
+// log, and adds them to the set. This includes adoptions that are scheduled for a later date.
 func addAdoptedVersions(records []configlog.Record, versions map[catalogue.Version]bool) {
 	for _, rec := range records {
 		if rec.Kind == configlog.AdoptionsKind {
 			var adoptions []configlog.Adoption
-			_ = json.Unmarshal([]byte(rec.Body), &adoptions) // the audit of the copy reports a damaged record
+			_ = json.Unmarshal([]byte(rec.Body), &adoptions) // an audit of the copy will report a damaged record
 			for _, adoption := range adoptions {
 				versions[catalogue.Version{Name: rec.Key, Number: adoption.Version}] = true
 			}
@@ -73,13 +78,15 @@ func addAdoptedVersions(records []configlog.Record, versions map[catalogue.Versi
 		}
 		number, err := strconv.Atoi(rec.Body)
 		if err != nil {
-			continue // a record without a version puts none in force
+			continue // the record names no version
 		}
 		versions[catalogue.Version{Name: rec.Key, Number: number}] = true
 	}
 }
 
-// admitsRequests reports whether a record may have let another district send this one a request.
+// admitsRequests reports whether a configuration record may have allowed other districts to send child cases to this
+// district. A district allows that by joining a province, by naming the permitted senders, or by merging with another
+// district.
 func admitsRequests(r configlog.Record) bool {
 	switch organisation.Kind(r.Kind) {
 	case organisation.ProvinceFact, organisation.AnswersFact, organisation.ContinuesFact, organisation.ContinuedByFact:
@@ -89,27 +96,28 @@ func admitsRequests(r configlog.Record) bool {
 	}
 }
 
-// addAskingVersions adds to a set the versions from which the opinions in a district's log are derived. Its register
-// does not name those that only the asking district runs. The same holds for the cases that were transferred to it.
+// addAskingVersions adds to the set the procedure versions of cases that other districts may have sent to this
+// district, as requests for work or by a transfer. Such a case uses the sender's version, which this district need not
+// have adopted. Finding those versions is slow, because it means reading the district's whole log of entries.
 func addAskingVersions(ctx context.Context, s store.Store, district string, versions map[catalogue.Version]bool) error {
 	for rec, err := range s.Log(ctx, district, 0) {
 		if err != nil {
 			return err
 		}
-		if rec.Seq != 1 { // the opening names the procedure, so the other entries need not be decoded
+		if rec.Seq != 1 { // only a case's first entry is needed, because it names the procedure
 			continue
 		}
 
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			continue // copying the log reports a damaged entry
+			continue // copyLog reports damaged entries
 		}
 		opening := entry.Opening
-		if opening == nil { // a damaged journal may begin with another kind of entry, which names no version
+		if opening == nil { // a damaged journal may begin with another kind of entry
 			continue
 		}
 
-		// A request's procedure is named after the one that asks. For any other name, request is "".
+		// A request's procedure has a name such as "permit--fire_police". For an ordinary procedure, request is "".
 		if asking, request := procedure.SplitRequest(opening.Procedure); request != "" || entry.OpensSuccessor() {
 			versions[catalogue.Version{Name: asking, Number: opening.Version}] = true
 		}

@@ -20,8 +20,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// copyLog copies the entries of a log after a position, with their attachments. It groups the entries into changes, and
-// commits those a page at a time. total is the number of entries in all logs, for the progress.
+// copyLog copies a district's journal entries, with their uploaded files, from log position after+1 to position
+// log.Log. It groups consecutive entries of a case into one write, and commits up to copyPage writes at a time. The
+// total parameter is the number of entries in all districts, and is used only to report progress.
 func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64) error {
 	var batch []copiedChange
 	for rec, err := range c.records(ctx, log, after) {
@@ -47,7 +48,7 @@ func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64
 			continue
 		}
 
-		// The entry begins a new change, so those in the batch are complete.
+		// This entry begins a new change, so the changes in the batch are complete and can be committed.
 		if len(batch) == copyPage {
 			if err := c.commit(ctx, log, batch, total); err != nil {
 				return err
@@ -61,8 +62,12 @@ func (c *copier) copyLog(ctx context.Context, log *copiedLog, after, total int64
 	return c.commit(ctx, log, batch, total)
 }
 
-// copyAttachments copies the attachments that an entry hands in. An attachment without a file was erased,
-// or is stored elsewhere. entry is nil if rec is damaged.
+// copyAttachments copies the uploaded files that were submitted with one journal entry. It takes the entry in both
+// stored and decoded form. The decoded form is nil if the entry is damaged; all the case's files are then copied, to be
+// safe.
+//
+// A file that the source lacks is not an error, because it may have been erased or be stored elsewhere. A copy for
+// auditors gets no files.
 func (c *copier) copyAttachments(ctx context.Context, log *copiedLog, rec store.Record, entry *journal.Entry) error {
 	if c.from.Attachments == nil || c.options.Attachments == nil || c.options.ForAudit {
 		return nil
@@ -70,13 +75,13 @@ func (c *copier) copyAttachments(ctx context.Context, log *copiedLog, rec store.
 
 	var files []journal.Commitment
 	switch {
-	case entry == nil: // the private values of its case list the files too
+	case entry == nil: // the case's personal values also list its files
 		private, err := store.PrivateOf(ctx, c.from.Store, log.Name, rec.Case)
 		if err != nil {
 			return err
 		}
 		files = record.FilesIn(private)
-	case entry.Kind != journal.Erased: // the documents of an erasure name what was erased
+	case entry.Kind != journal.Erased: // in an erasure, Documents lists the files that were erased
 		files = record.FilesOf(entry.Documents)
 	}
 
@@ -88,8 +93,9 @@ func (c *copier) copyAttachments(ctx context.Context, log *copiedLog, rec store.
 	return nil
 }
 
-// copyAttachment copies an attachment unless the receiving side has all of it already, as from an earlier backup. One
-// that is in neither place is added to c.missing.
+// copyAttachment copies one uploaded file, which is identified by its commitment (a salted hash of its content). It
+// does nothing if the destination already has the whole file, for example from an earlier backup. If neither side has
+// the file, it adds the file to c.missing.
 func (c *copier) copyAttachment(ctx context.Context, commitment journal.Commitment) error {
 	name := txn.AttachmentName(commitment)
 	copiedSize, err := c.copiedSize(ctx, name)
@@ -109,7 +115,7 @@ func (c *copier) copyAttachment(ctx context.Context, commitment journal.Commitme
 	}
 	defer original.Close()
 
-	// A shorter copy is incomplete. A longer one is kept, because then the original is the truncated one.
+	// Replace a shorter copy, which is incomplete. Keep a longer copy, because then the original has been truncated.
 	if copiedSize >= original.Size {
 		return nil
 	}
@@ -122,11 +128,11 @@ func (c *copier) copyAttachment(ctx context.Context, commitment journal.Commitme
 		return err
 	}
 	c.result.Attachments++
-	// An engine removes files that stay unattached.
+	// Mark the file as attached to a case, because otherwise an engine would remove it as unused.
 	return c.options.Attachments.Attach(ctx, name)
 }
 
-// copiedSize returns the size of an attachment in the copy, or -1 if the copy lacks it.
+// copiedSize returns the size in bytes of the named uploaded file in the destination, or -1 if the file is not there.
 func (c *copier) copiedSize(ctx context.Context, name string) (int64, error) {
 	existing, err := c.options.Attachments.Open(ctx, name)
 	if errors.Is(err, store.ErrNotFound) {
@@ -143,19 +149,24 @@ func (c *copier) copiedSize(ctx context.Context, name string) (int64, error) {
 	return size, nil
 }
 
-// copiedChange is a run of consecutive entries of one case with at most one command.
+// copiedChange collects journal entries that are written to the destination as one [store.Change]. The entries belong
+// to one case, are consecutive in the district's log, and include at most one command.
 type copiedChange struct {
 	id         uuid.UUID
-	first      int64 // log position
+	first      int64 // the log position of the first entry
 	entries    []store.Record
 	at         time.Time
 	hasCommand bool
-	hasPrivate bool // an entry may have private values, including search values
+	// hasPrivate is true if the entries may have personal values or search values, which are stored outside the
+	// journal.
+	hasPrivate bool
 	expected   []expectedValue
 }
 
-// add appends the next entry of the log if it belongs to this change, and reports whether it did. entry is nil if rec
-// is damaged.
+// add tries to append the next journal entry of the district's log to this change, and reports whether it did. A change
+// holds entries of only one case, and at most one command.
+//
+// The entry is given in both stored and decoded form. The decoded form is nil if the entry is damaged.
 func (s *copiedChange) add(rec store.Record, entry *journal.Entry) bool {
 	// A store accepts at most one command in a change.
 	hasCommand := rec.Command != uuid.Nil
@@ -173,18 +184,19 @@ func (s *copiedChange) add(rec store.Record, entry *journal.Entry) bool {
 		s.at = entry.At
 	}
 
-	// The receiving store fills these in.
+	// The destination fills in these fields.
 	rec.Case = uuid.Nil
 	rec.Position = 0
 	s.entries = append(s.entries, rec)
 	return true
 }
 
-// seq returns the sequence of the last entry.
+// seq returns the sequence number of the change's last entry.
 func (s *copiedChange) seq() int64 { return s.entries[len(s.entries)-1].Seq }
 
-// commit commits a batch of changes to the copy, and checks that they get the same positions and numbers as in the
-// original.
+// commit writes a batch of case changes to the destination, updates the counts in c.result, and reports progress out of
+// total entries. The destination assigns log positions and case numbers itself. If they differ from those in the
+// source, commit returns a [*store.CorruptError].
 func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChange, total int64) error {
 	if len(batch) == 0 { // the log had no entries left to copy
 		return nil
@@ -215,8 +227,8 @@ func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChang
 			return &store.CorruptError{District: log.Name, Case: copied.id, Seq: seq, Why: why}
 		}
 
-		// The original has accepted the same entries in the same order, so another outcome is reported as damage. A
-		// case gets its number when it is opened, so that is compared only then.
+		// The source accepted the same entries in the same order, so a different outcome is reported as damage. A case
+		// gets its number when it is opened, so compare the number only then.
 		switch {
 		case outcome.Kind != store.Won:
 			return errors.Join(corrupt(copied.seq(), canonical.Differs("copy", outcome.Kind, store.Won)), outcome.Err)
@@ -226,7 +238,8 @@ func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChang
 			return corrupt(1, canonical.Differs("number", rows[i].Number.Count, outcome.Count))
 		}
 
-		if isOpening && rows[i].Number.Count == 0 { // an earlier copy could not find the number of a lost row
+		// A count of 0 means that the case's row was once lost, and that its number could not be recovered.
+		if isOpening && rows[i].Number.Count == 0 {
 			log.cases[copied.id].isDamaged = true
 		}
 		if isOpening {
@@ -241,21 +254,25 @@ func (c *copier) commit(ctx context.Context, log *copiedLog, batch []copiedChang
 	return nil
 }
 
-// prepareChange returns what the receiving store is given for a change, after which the case has row. It advances the
-// progress of the case, because its next change may be in the same batch.
+// prepareChange builds the [store.Change] that writes a group of one case's journal entries, and their personal values,
+// to the destination. The row is the case's database row after those entries.
+//
+// It updates the case's progress in log.cases at once, before the commit, because the same batch may hold the case's
+// next change.
 func (c *copier) prepareChange(
 	ctx context.Context, log *copiedLog, copied *copiedChange, row store.Row,
 ) (store.Change, error) {
-	// A child's number derives from its parent's, and is not counted by the store.
+	// Clear the serial part of the case number, because the destination assigns it by counting the cases. Keep a
+	// child's number, which derives from its parent's and is not assigned by the store.
 	if _, _, isChild := row.Number.Parent(); !isChild {
-		row.Number.Count = 0 // the store counts it again
+		row.Number.Count = 0 // the destination assigns the count again
 	}
 
 	progress := log.cases[copied.id]
 	if row.At.Before(progress.at) && !c.options.ForAudit {
 		progress.isDamaged = true
 	}
-	if progress.isDamaged { // a store refuses a time that goes back, as unknownTime would
+	if progress.isDamaged { // a damaged entry is dated unknownTime, but a store refuses a time that goes backwards
 		row.At = calendar.Later(row.At, progress.at)
 	}
 	change := store.Change{
@@ -268,11 +285,11 @@ func (c *copier) prepareChange(
 	}
 	progress.seq = copied.seq()
 	progress.at = row.At
-	if !copied.hasPrivate || c.options.ForAudit { // an audit copy gets no private values
+	if !copied.hasPrivate || c.options.ForAudit { // an audit copy gets no personal values
 		return change, nil
 	}
 
-	// The store returns the values of the whole case, but a change may only have those of its own entries.
+	// The store returns the values of the whole case, but a change may include only the values of its own entries.
 	values, err := store.PrivateOf(ctx, c.from.Store, log.Name, copied.id)
 	if err != nil {
 		return store.Change{}, err
@@ -284,13 +301,14 @@ func (c *copier) prepareChange(
 	return change, nil
 }
 
-// rowsAfter returns the case row after each change. If the case was already further when the copy began, a later change
-// will overwrite the row, so it is left almost empty.
+// rowsAfter returns the case rows to store with a batch of changes, one for each change. Each row describes its case
+// just after that change. If the case has more entries to be copied, the row will soon be overwritten, so only its
+// essential fields are set.
 func (c *copier) rowsAfter(ctx context.Context, log *copiedLog, batch []copiedChange) ([]store.Row, error) {
-	// The original row is needed for the number of a new case, and for any change that may be the last of its case.
+	// The source's row is needed for the number of a new case, and for any change that may be the last of its case.
 	rows := make([]store.Row, len(batch))
 	var keys []store.Key
-	var indexInBatch []int // of each key
+	var indexInBatch []int // for each key, the index of its change
 	for i := range batch {
 		change := &batch[i]
 		rows[i] = store.Row{District: log.Name, Case: change.id, Seq: change.seq(), At: change.at}
@@ -311,11 +329,12 @@ func (c *copier) rowsAfter(ctx context.Context, log *copiedLog, batch []copiedCh
 		change := &batch[i]
 		original := &originals[k]
 		switch {
-		case change.seq() < log.cases[change.id].seqAtStart: // a new case, whose row a later change will overwrite
+		// This is a new case. Only its number is needed now, because a later change will overwrite the row.
+		case change.seq() < log.cases[change.id].seqAtStart:
 			rows[i].Number = original.Number
 		case original.Seq == change.seq():
 			rows[i] = *original
-		default: // the case has changed since, or its row is damaged
+		default: // the case has gained entries since, or its row is damaged
 			rows[i], err = c.rebuildRow(ctx, log, change, original)
 			if err != nil {
 				return nil, err
@@ -325,7 +344,11 @@ func (c *copier) rowsAfter(ctx context.Context, log *copiedLog, batch []copiedCh
 	return rows, nil
 }
 
-// rebuildRow returns the row after a change for which the original has none.
+// rebuildRow recomputes the database row that a case had just after the given change. It is needed when the case's
+// current row in the source (original) does not match the copied entries.
+//
+// The usual reason is that the case has gained entries during the copy. If the source's row is instead outdated or
+// lost, rebuildRow also marks the case as damaged.
 func (c *copier) rebuildRow(
 	ctx context.Context, log *copiedLog, change *copiedChange, original *store.Row,
 ) (store.Row, error) {
@@ -349,7 +372,8 @@ func (c *copier) rebuildRow(
 	return row, err
 }
 
-// rowAfter computes the row that a case had after a change, from its journal. The row lacks the case's number.
+// rowAfter computes the database row that a case had just after change, by replaying its journal in the source. The
+// row's Number is not set.
 func (c *copier) rowAfter(ctx context.Context, district string, change *copiedChange) (store.Row, error) {
 	key := store.Key{District: district, Case: change.id}
 	folded := record.EmptyCase(key)
@@ -366,7 +390,7 @@ func (c *copier) rowAfter(ctx context.Context, district string, change *copiedCh
 		return store.Row{}, err
 	}
 
-	// Deciding without a command, at the time of the last entry, gives the time of the next timer.
+	// Call Decide without a command, at the time of the last entry, to find out when the next timer fires.
 	var next decider.Decision
 	cal := state.Calendar(folded.Calendar)
 	if err := decider.Decide(machine, cal, state.Timeline, folded, nil, folded.At, &next); err != nil {

@@ -11,22 +11,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// expectedValue is a private value to which an entry commits.
+// expectedValue describes a personal value, such as an applicant's name, that a case should have in storage. Personal
+// values are stored outside the journal, which holds only a commitment (a salted hash) to each. A copy uses the
+// commitments to detect lost values.
 type expectedValue struct {
 	commitment journal.Commitment
-	actor      string // who brought it into the case
+	actor      string // who supplied the value
 	at         time.Time
 }
 
-// expectedValues returns the private values that an entry requires its case to store, unless they are erased.
+// expectedValues returns the personal values whose salted hashes are recorded in a journal entry. The case should have
+// each of these values in storage, unless the value has been erased.
 func expectedValues(entry *journal.Entry) (values []expectedValue) {
 	commitments := record.Commitments(entry)
 	if opensChild := entry.Opening != nil && entry.Opening.Parent.Case != ""; opensChild {
-		delete(commitments, record.ApplicantName) // it is stored with the parent
+		delete(commitments, record.ApplicantName) // the applicant's name is stored with the parent case
 	}
 
 	actor := entry.Actor
-	if entry.OpensSuccessor() { // a transfer sends no erased value, so its input counts as the applicant's own
+	// A transfer never sends an erased value, so the sender cannot excuse a missing one. Treat its values as if the
+	// applicant had supplied them.
+	if entry.OpensSuccessor() {
 		actor = journal.Applicant
 	}
 	for _, commitment := range commitments {
@@ -35,19 +40,21 @@ func expectedValues(entry *journal.Entry) (values []expectedValue) {
 	return values
 }
 
-// matches reports whether a stored value of any case has the expected content.
+// matches reports whether a stored personal value has the salted hash that v expects. The stored value may belong to
+// any case.
 func (v expectedValue) matches(stored store.PrivateValue) bool {
 	return record.Commitment(stored.Salt, stored.Value) == v.commitment
 }
 
-// isErasedBy reports whether an entry of any case records the erasure of the value.
+// isErasedBy reports whether a journal entry records the erasure of the personal value v. The entry may belong to any
+// case.
 func (v expectedValue) isErasedBy(entry *journal.Entry) bool {
 	namesValue := func(erased journal.Document) bool { return erased.Commitment == v.commitment }
 	return entry.Kind == journal.Erased && slices.ContainsFunc(entry.Documents, namesValue)
 }
 
-// noteAbsent notes the expected values that the case does not store with any entry. Several entries may commit to the
-// same value, and only the first says how it came to the case.
+// noteAbsent adds to c.absent the personal values that the case's journal refers to, but that are not stored. If
+// several entries refer to the same value, only the first reference is kept, because it says who supplied the value.
 func (c *copiedCase) noteAbsent(expected []expectedValue, stored []store.PrivateValue) {
 	for _, value := range expected {
 		isStored := slices.ContainsFunc(stored, value.matches)
@@ -60,13 +67,14 @@ func (c *copiedCase) noteAbsent(expected []expectedValue, stored []store.Private
 	}
 }
 
-// noteErasure forgets the absent values that an entry of the case has erased.
+// noteErasure removes from c.absent the personal values that entry records as erased, because those values are missing
+// for a good reason.
 func (c *copiedCase) noteErasure(entry *journal.Entry) {
 	c.absent = slices.DeleteFunc(c.absent, func(value expectedValue) bool { return value.isErasedBy(entry) })
 }
 
-// findLostValues marks as damaged each case that lacks a private value without an erasure. Call it when the copy is
-// complete, and so has the erasures that were made while it was written.
+// findLostValues marks a case as damaged if one of its personal values is missing, and no erasure explains why. Call it
+// after all entries have been copied, so that it also sees the erasures that happened during the copy.
 func (c *copier) findLostValues(ctx context.Context) error {
 	for _, erased := range c.erased {
 		c.logs[erased.key.District].caseOf(erased.key.Case).noteErasure(&erased.entry)
@@ -76,7 +84,8 @@ func (c *copier) findLostValues(ctx context.Context) error {
 		for id, copied := range log.cases {
 			for _, value := range copied.absent {
 				isExplained, err := c.wasSentErased(ctx, store.Key{District: district, Case: id}, value)
-				// A relative that is damaged, or has stayed in another database, may have recorded the erasure.
+				// Do not report a loss if a related case is damaged or is in another database, because that case may
+				// have recorded the erasure.
 				if errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrNotFound) {
 					continue
 				}
@@ -90,19 +99,22 @@ func (c *copier) findLostValues(ctx context.Context) error {
 	return nil
 }
 
-// wasSentErased reports whether a relative may have sent a value that was erased already, which the receiving case
-// does not record. It reads the original, because the relative's district may not be part of the copy.
+// wasSentErased reports whether a case may lack a personal value because it never really received it. A parent or child
+// case may have erased the value before passing it on, and the receiving case's journal would not record that erasure.
+//
+// It reads the source store, because the sender's district may not be part of the copy.
 func (c *copier) wasSentErased(ctx context.Context, key store.Key, value expectedValue) (bool, error) {
 	switch value.actor {
-	case journal.Parent: // if the parent lacks it without an erasure, the parent is the damaged case
+	case journal.Parent: // if the parent lacks the value without an erasure, the parent is reported as damaged
 		return c.isAbsentFromParent(ctx, key, value)
-	case journal.Engine: // it came with a child's answer
+	case journal.Engine: // the value came with a child case's answer
 		return c.wasErasedInDescendant(ctx, key, value)
 	}
 	return false, nil
 }
 
-// isAbsentFromParent reports whether the parent of a case lacks a value too.
+// isAbsentFromParent reports whether a parent case also lacks a personal value that is missing from its child. If so,
+// the child is not damaged: the parent may have erased the value before passing it on. The key identifies the child.
 func (c *copier) isAbsentFromParent(ctx context.Context, key store.Key, value expectedValue) (bool, error) {
 	loaded, err := c.from.Cases.ReadCase(ctx, key)
 	if err != nil {
@@ -117,7 +129,9 @@ func (c *copier) isAbsentFromParent(ctx context.Context, key store.Key, value ex
 	return !slices.ContainsFunc(stored, value.matches), nil
 }
 
-// wasErasedInDescendant reports whether a descendant of a case had erased a value by the time that the value arrived.
+// wasErasedInDescendant looks for an explanation of a missing personal value that a case got with a child case's
+// answer. It reports whether a child of the given case, or a deeper descendant, had already erased the value when the
+// answer arrived.
 func (c *copier) wasErasedInDescendant(ctx context.Context, key store.Key, value expectedValue) (bool, error) {
 	loaded, err := c.from.Cases.ReadCase(ctx, key)
 	if err != nil {

@@ -17,21 +17,28 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// TiedError reports that some districts cannot be separated from the others, because a case would wait for ever for a
-// request or an answer.
+// TiedError reports that districts cannot be relocated or restored on their own, because they share unfinished work
+// with other districts. For example, a case may be waiting for another district's opinion, which would then never
+// arrive.
 type TiedError struct {
-	cases []string // each with the district that asks, and the one that is asked
+	cases []string // each formatted as "number (sending district → receiving district)"
 }
 
 func (e *TiedError) Error() string { return "cases are shared with other districts: " + e.List() }
 
-// List names the cases, as in "H29-261201-0001 (ward → police), H29-261201-0002 (ward → tax)".
+// List returns the cases that are shared between districts, for use in a message. Each case number is followed by the
+// sending and the receiving district: "H29-261201-0001 (ward → police), H29-261201-0002 (ward → tax)".
 func (e *TiedError) List() string { return strings.Join(e.cases, ", ") }
 
-// lineageItem names the item of [kv.Restore] that lists the districts of a backup, unless it is of a whole store.
+// lineageItem is the key, in the table [kv.Restore], under which a partial backup lists its districts. A backup of a
+// whole store has no such key.
 const lineageItem = "lineage"
 
-// checkSeparable is checkUntied for a restore into the store of owner. A whole backup always passes.
+// checkSeparable returns a [*TiedError] if the districts being restored share unfinished work with districts that are
+// not being restored. The owner parameter is the destination's node.
+//
+// If c.districts is nil, the whole backup is being restored. A backup of selected districts lists them in its
+// lineageItem, and those are checked. A backup of a whole store leaves no district out, so it passes.
 func (c *copier) checkSeparable(ctx context.Context, owner *node.Node) error {
 	if c.districts != nil {
 		return checkUntied(ctx, c.districts, c.from, owner)
@@ -47,10 +54,14 @@ func (c *copier) checkSeparable(ctx context.Context, owner *node.Node) error {
 	return checkUntied(ctx, lineage, c.from, owner)
 }
 
-// checkUntied returns a *TiedError if an open request or an undelivered answer ties some districts to others. own has
-// those districts. others has the districts that they are to join or, if it is own, to leave.
+// checkUntied returns a [*TiedError] if the given districts share unfinished work with any other district. Such work is
+// an open request to another office, an undelivered answer, or an incomplete transfer of a case.
+//
+// The first node holds the given districts, and the second holds the rest. For a restore, these are the backup and the
+// destination. When the districts are about to leave a database, both are that database's node.
 func checkUntied(ctx context.Context, districts []string, own, others *node.Node) error {
-	// Districts that have left were checked then, and have taken no request since.
+	// If all the districts are already closed, they passed this check when they were closed, and have accepted no
+	// request since.
 	isOpen := func(district string) bool { return !own.ConfigLogs.HasLeft(ctx, district) }
 	if !slices.ContainsFunc(districts, isOpen) {
 		return nil
@@ -58,7 +69,7 @@ func checkUntied(ctx context.Context, districts []string, own, others *node.Node
 
 	found := ties{districts: districts, own: own, others: others}
 	for _, n := range slices.Compact([]*node.Node{own, others}) {
-		// The other districts are read too, because only the asking case knows of a request that has not arrived.
+		// Read the other districts too, because only the sending case knows of a request that has not arrived yet.
 		all, err := n.Store.Districts(ctx)
 		if err != nil {
 			return err
@@ -86,26 +97,34 @@ func checkUntied(ctx context.Context, districts []string, own, others *node.Node
 	return &TiedError{cases: slices.Compact(found.cases)}
 }
 
-// ties collects the cases that tie some districts to others. A damaged case is passed over.
+// ties collects the cases that prevent some districts from being relocated or restored without the others. A tie is
+// unfinished work that links a district in this set with a district outside it, such as an unanswered request. Damaged
+// cases are skipped.
 type ties struct {
 	districts   []string
-	own, others *node.Node // as in checkUntied
+	own, others *node.Node // own holds the districts in the set, and others holds the rest
 	cases       []string
 }
 
+// add notes a case that one district (asking) has sent to another (asked). The case blocks a relocation or restore of
+// t.districts only if exactly one of the two is in that list. Otherwise add does nothing.
 func (t *ties) add(number store.Number, asking, asked string) {
 	if slices.Contains(t.districts, asking) != slices.Contains(t.districts, asked) {
 		t.cases = append(t.cases, fmt.Sprintf("%s (%s → %s)", number, asking, asked))
 	}
 }
 
+// addParentOf adds a child case to the cases that block a relocation or restore, if the operation would separate the
+// child from its parent. It does nothing for a case without a parent.
 func (t *ties) addParentOf(child *txn.LoadedCase) {
 	if parent := child.Case.Parent; parent.Case != "" {
 		t.add(child.Number, parent.District, child.Case.District)
 	}
 }
 
-// addOpenRequests adds the open cases of a district that owe an answer, or have not received one.
+// addOpenRequests finds a district's open cases that block a relocation or restore, because they link a district in
+// t.districts with one outside it. Such a case is an unfinished child case, a parent that waits for a child, or a
+// transferred case that would be open in both districts.
 func (t *ties) addOpenRequests(ctx context.Context, n *node.Node, district string) error {
 	open := store.All(ctx, n.Store, store.Query{District: district, Status: store.Open})
 	for read, err := range n.Cases.Each(ctx, open) {
@@ -129,9 +148,12 @@ func (t *ties) addOpenRequests(ctx context.Context, n *node.Node, district strin
 	return nil
 }
 
-// addUndeliveredAnswers adds the requests that have ended after the district's last delivery, if their parent is not in
-// the store. A parent that is there knows better, because the cursor may lag behind the deliveries.
-// A transfer is treated like an answer.
+// addUndeliveredAnswers finds a district's ended cases that block a relocation or restore because their last message
+// may not have been delivered yet. The message is a child case's answer to its parent, or the transfer of a case. It
+// counts as undelivered if the background delivery has not reached the entry that ended the case.
+//
+// That test is imprecise, because the recorded position can lag behind the deliveries. So it is used only if the
+// receiving district is not in n's store. Otherwise the other checks look at the receiving case itself.
 func (t *ties) addUndeliveredAnswers(ctx context.Context, n *node.Node, district string) error {
 	delivered, err := n.Store.Cursor(ctx, district, store.DeliveryCursor)
 	if err != nil {
@@ -163,7 +185,8 @@ func (t *ties) addUndeliveredAnswers(ctx context.Context, n *node.Node, district
 	})
 }
 
-// sourceOf returns the node whose copy of a district counts after the restore.
+// sourceOf returns the node that has a district's data as it will be after a restore. That is the backup's node if the
+// district is being restored, and otherwise the destination's node.
 func (t *ties) sourceOf(district string) *node.Node {
 	if slices.Contains(t.districts, district) {
 		return t.own
@@ -171,8 +194,12 @@ func (t *ties) sourceOf(district string) *node.Node {
 	return t.others
 }
 
-// addOrphans adds the ended requests of a district whose case, as the other store has it, has not asked yet. The answer
-// would never be delivered: if the case asked again, the old request could pass for the new one.
+// addOrphans finds a district's ended child cases that block a restore because their parents would no longer know of
+// them. This happens if only one of the two districts is restored, and the parent's data dates from before it opened
+// the child.
+//
+// The child's answer would never be delivered. If the parent sent its request again, the old child could be mistaken
+// for the new child.
 func (t *ties) addOrphans(ctx context.Context, n *node.Node, district string) error {
 	if t.own == t.others || n != t.sourceOf(district) {
 		return nil
@@ -192,6 +219,9 @@ func (t *ties) addOrphans(ctx context.Context, n *node.Node, district string) er
 	return nil
 }
 
+// addIfOrphan adds a child case to the cases that block a restore, if the restore would orphan it. That happens if only
+// one of the two districts is restored, and the parent is then missing or has no record of the child. The key
+// identifies the child in the given node's store.
 func (t *ties) addIfOrphan(ctx context.Context, n *node.Node, key store.Key) error {
 	request, err := n.Cases.ReadCase(ctx, key)
 	if err != nil {
@@ -206,11 +236,13 @@ func (t *ties) addIfOrphan(ctx context.Context, n *node.Node, key store.Key) err
 	if err != nil {
 		return err
 	}
-	if len(found) == 0 || asking.ConfigLogs.HasLeft(ctx, ref.District) { // it works in another database
+	// Skip the child if the parent's district is in use in another database.
+	if len(found) == 0 || asking.ConfigLogs.HasLeft(ctx, ref.District) {
 		return nil
 	}
 
-	// A missing case counts too, because it gets the same id if it is filed again with its key.
+	// A missing parent would also orphan the child. If the application were filed again with the same key, the new
+	// parent would get the same ID, and the old child could be mistaken for its own.
 	parent, err := asking.Cases.ReadCase(ctx, record.CaseKey(ref.District, ref.Case))
 	isMissing := errors.Is(err, store.ErrNotFound)
 	if err != nil && !isMissing {
@@ -222,7 +254,9 @@ func (t *ties) addIfOrphan(ctx context.Context, n *node.Node, key store.Key) err
 	return nil
 }
 
-// addUnarrivedTransfers adds the transferred cases of a district whose successors are missing, now or after the restore.
+// addUnarrivedTransfers finds a district's cases that block a relocation or restore because their transfer to another
+// district is incomplete. A transfer ends a case, and opens a new case in the receiving district. That new case may not
+// exist yet, or the restore may lose it.
 func (t *ties) addUnarrivedTransfers(ctx context.Context, n *node.Node, district string) error {
 	for row, err := range store.All(ctx, n.Store, store.Query{District: district, Status: store.Ended}) {
 		if err != nil {
@@ -238,6 +272,12 @@ func (t *ties) addUnarrivedTransfers(ctx context.Context, n *node.Node, district
 	return nil
 }
 
+// addIfUnarrived checks whether a case was transferred to another district, but has not arrived there. If so, it adds
+// the case to those that block a relocation or restore.
+//
+// A transfer opens a new case in the receiving district. addIfUnarrived looks for that case twice: in n's store, and in
+// the store whose data for that district will be used after the restore. The transfer is incomplete if either store has
+// the district but lacks the case.
 func (t *ties) addIfUnarrived(ctx context.Context, n *node.Node, key store.Key) error {
 	ended, err := n.Cases.ReadCase(ctx, key)
 	if err != nil {
@@ -260,7 +300,9 @@ func (t *ties) addIfUnarrived(ctx context.Context, n *node.Node, key store.Key) 
 	return nil
 }
 
-// addIfOpenTwice adds an open successor whose first case would be open too, because a backup predates the transfer.
+// addIfOpenTwice prevents a restore from leaving a transferred case open in two districts. It takes an open case, and
+// does nothing unless that case came by a transfer. If the sending district's data dates from before the transfer, the
+// original case is still open there. addIfOpenTwice then adds the original to the cases that block the restore.
 func (t *ties) addIfOpenTwice(ctx context.Context, open *txn.LoadedCase) error {
 	if !open.Case.CameByTransfer() {
 		return nil
@@ -277,8 +319,8 @@ func (t *ties) addIfOpenTwice(ctx context.Context, open *txn.LoadedCase) error {
 	return nil
 }
 
-// rowIn returns the row of a case, which is zero if it is missing. It returns nil if the case's district works in
-// another database.
+// rowIn returns the database row of a case in n's store, or a zero row if the case does not exist. It returns nil if
+// the case's district is not in that store, or has been relocated to another database.
 func rowIn(ctx context.Context, n *node.Node, ref journal.CaseRef) (*store.Row, error) {
 	found, err := n.Store.Districts(ctx, ref.District)
 	if err != nil {

@@ -9,8 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CheckDistrict is [store.Checker.CheckDistrict] for any store. In an audit copy, it also returns what that
-// check found in the original.
+// CheckDistrict runs the store's own integrity check for a district; see [store.Checker]. It returns nil if the store
+// has no such check. If s is a copy for auditors, and the check failed in the original when the copy was made,
+// CheckDistrict returns that saved error.
 func CheckDistrict(ctx context.Context, s store.Store, district string) error {
 	damage, found, err := kv.Get[store.CorruptError](ctx, s, kv.Damage, district, "")
 	if err != nil {
@@ -26,12 +27,14 @@ func CheckDistrict(ctx context.Context, s store.Store, district string) error {
 	return nil
 }
 
-// logSum is a digest of a district's register and log.
+// logSum holds running SHA-256 hashes of a district's configuration log and of its journal entries. They are used to
+// verify a copy.
 type logSum struct{ configLog, log hash.Hash }
 
 func newLogSum() logSum { return logSum{sha256.New(), sha256.New()} }
 
-// chain combines this sum with the sum of the preceding districts.
+// chain extends the running checksum of a copy by one district. It takes the checksum of the preceding districts, and
+// returns a hash of that checksum, the district's name, and the district's two logs.
 func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]byte {
 	data := append(before[:], district...)
 	data = s.configLog.Sum(data)
@@ -39,8 +42,8 @@ func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]by
 	return sha256.Sum256(data)
 }
 
-// read adds the register and the log of a district, up to the given ends. The store may hold more than that, as when a
-// restore sums only the part of a backup that the target has already.
+// read adds a district's configuration log and journal entries to the checksum s. It reads from the start of each log
+// to the position given in end, and ignores anything later.
 func (s logSum) read(ctx context.Context, from store.Store, end store.District) error {
 	for rec, err := range from.ConfigLog(ctx, end.Name, 0) {
 		if err != nil {
@@ -64,8 +67,9 @@ func (s logSum) read(ctx context.Context, from store.Store, end store.District) 
 	return nil
 }
 
-// Verify reads the registers and logs of the named districts of a copy back, or of all, and returns ErrDiffers if their
-// sum is not copied.Sum. That is one sum over the whole copy, so the districts must be exactly those that were copied.
+// Verify reads the logs of the named districts back from the copy s, and returns [ErrDiffers] if their checksum is not
+// copied.Sum. Without names, it reads all districts. There is one checksum for the whole copy, so the districts must be
+// exactly those that were copied.
 func Verify(ctx context.Context, s store.Store, copied store.BackupResult, names ...string) error {
 	districts, err := s.Districts(ctx, names...)
 	if err != nil {
@@ -87,7 +91,8 @@ func Verify(ctx context.Context, s store.Store, copied store.BackupResult, names
 	return nil
 }
 
-// CopyInfo describes a store if it is a backup that nobody has written to since.
+// CopyInfo returns when and how s was made, if s is a backup that has not been written to since. Otherwise it returns
+// the zero value.
 func CopyInfo(ctx context.Context, s store.Store) (store.Copy, error) {
 	if d, ok := s.(store.CopyMarker); ok {
 		return d.CopyInfo(ctx)

@@ -14,8 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CheckAudit fails the test unless an audit of the store finds no discrepancy. It retries for a moment, because
-// the write of a caller that gave up may still be in flight, and an audit reads no snapshot.
+// CheckAudit runs a full audit of the store, and fails the test if the audit finds a discrepancy. A store without cases
+// passes. CheckAudit retries for about 50 ms, because a write from a cancelled call may still be in progress, and the
+// audit does not read from a snapshot.
 func (c *City) CheckAudit() {
 	c.T.Helper()
 	for try := 0; ; try++ {
@@ -23,7 +24,8 @@ func (c *City) CheckAudit() {
 		if err != nil {
 			c.T.Fatal(err)
 		}
-		if v.OK || strings.HasPrefix(v.FirstDiscrepancy.English, "there are no cases") { // the registers have passed
+		// The audit of a store without cases is not OK, but its configuration logs have passed.
+		if v.OK || strings.HasPrefix(v.FirstDiscrepancy.English, "there are no cases") {
 			return
 		}
 		if try == 5 {
@@ -33,14 +35,18 @@ func (c *City) CheckAudit() {
 	}
 }
 
-// Approve approves every district that awaits it, as after a restore.
+// Approve confirms, as the operator, that this database is the one in use. After a restore, districts send no messages
+// until they get this approval.
 func (c *City) Approve() {
 	c.T.Helper()
 	Must(c.T, ErrOf(admin.For(c.Engine.Operator()).Approve(c.T.Context(), "")))
 }
 
-// MustBackUp writes a backup to a store in memory, or an audit copy to a SQLite file, and returns a city over the copy.
-// The copy must be verified, have no damaged case, and pass [City.CheckAudit].
+// MustBackUp backs up the city's store, and returns a new City that runs on the copy. The test fails if the copy has a
+// damaged case, differs from the original, or fails [City.CheckAudit].
+//
+// The copy is normally kept in memory. If how.ForAudit is set, it is a temporary SQLite file, because a memory store
+// cannot be marked as a copy for auditors.
 func (c *City) MustBackUp(how backup.Options) *City {
 	c.T.Helper()
 	var to store.Store = memory.New(memory.Config{Virtual: true})

@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// CaseOf returns a case as the client shows it, including what is due but not written yet.
+// CaseOf returns a case as a query shows it. The result includes the effects of timers that are due but have not fired
+// yet.
 func (c *City) CaseOf(district, id string) view.CaseDetail {
 	c.T.Helper()
 	v, err := c.InDistrict(district).Case(c.T.Context(), id)
@@ -29,7 +30,7 @@ func (c *City) FindCases(district string, q view.Query) []view.ListedCase {
 	return found.Cases
 }
 
-// CaseIDs returns the ids of the ward's cases that a query finds, in the order of the list.
+// CaseIDs returns the IDs of the cases that a query finds in the district "ward", in the query's order.
 func (c *City) CaseIDs(q view.Query) (ids []string) {
 	c.T.Helper()
 	for _, v := range c.FindCases("ward", q) {
@@ -38,7 +39,8 @@ func (c *City) CaseIDs(q view.Query) (ids []string) {
 	return ids
 }
 
-// WardReport returns the ward's part of a report.
+// WardReport runs a report with the city's client, and returns the section for its district, which is normally "ward".
+// It fails the test unless the report covers exactly one district.
 func (c *City) WardReport(query report.ReportQuery) report.DistrictReport {
 	c.T.Helper()
 	got, err := report.For(c.Client).Report(c.T.Context(), query)
@@ -49,7 +51,8 @@ func (c *City) WardReport(query report.ReportQuery) report.DistrictReport {
 	return got.Districts[0]
 }
 
-// Row returns a case as it is stored, without what is due but not written yet.
+// Row returns the state of a case according to its stored journal. Unlike [City.CaseOf], it ignores timers that are due
+// but have not fired yet.
 func (c *City) Row(district, id string) *casefile.Case {
 	c.T.Helper()
 	loaded, err := c.Store.Load(c.T.Context(), []store.Key{record.CaseKey(district, id)})
@@ -60,7 +63,7 @@ func (c *City) Row(district, id string) *casefile.Case {
 	return folded.Case
 }
 
-// Rows returns all cases of a district as they are stored.
+// Rows returns the state of every case in a district, according to the stored journals; see [City.Row].
 func (c *City) Rows(district string) (all []*casefile.Case) {
 	c.T.Helper()
 	for row, err := range store.All(c.T.Context(), c.Store, store.Query{District: district}) {
@@ -82,7 +85,8 @@ func (c *City) Entries(district, id string) (all []journal.Entry) {
 	return all
 }
 
-// DistrictLog returns the stored log of a district.
+// DistrictLog returns the stored journal entries of all the cases in a district, in the order in which they were
+// committed.
 func (c *City) DistrictLog(district string) (all []store.Record) {
 	c.T.Helper()
 	for rec, err := range c.Store.Log(c.T.Context(), district, 0) {
@@ -94,7 +98,7 @@ func (c *City) DistrictLog(district string) (all []store.Record) {
 	return all
 }
 
-// EntryKinds returns the kinds of a journal's entries, such as "opened warned moved".
+// EntryKinds returns the kinds of the given entries, separated by spaces, such as "opened warned moved".
 func EntryKinds(journal []journal.Entry) string {
 	s := ""
 	for i := range journal {
@@ -106,7 +110,7 @@ func EntryKinds(journal []journal.Entry) string {
 	return s
 }
 
-// OptionEvents returns the event of each option, in order.
+// OptionEvents returns the event names of the given options (the actions that are available on a case), in order.
 func OptionEvents(options []view.Option) (all []string) {
 	for i := range options {
 		all = append(all, options[i].Event)

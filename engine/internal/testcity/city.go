@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// City is an engine over a store, with the operator's client for the district "ward", in English.
-// Its methods fail the test T on any error that they do not return.
+// City is a test fixture that combines an engine, its store and a client. The client has the operator's rights, works
+// in the district "ward", and uses English. Methods that do not return an error fail the test T instead.
 type City struct {
 	*engine.Engine
 	*engine.Client
@@ -26,13 +26,13 @@ type City struct {
 	Store store.Store
 }
 
-// VirtualCity returns a city with [Ward] and [Police], over a store in memory with a virtual clock.
+// VirtualCity returns a test fixture with an in-memory store, a virtual clock, and the districts [Ward] and [Police].
 func VirtualCity(t testing.TB) *City {
 	return NewCity(t, memory.New(memory.Config{Virtual: true}), nil)
 }
 
-// NewCity opens an engine over the empty store s, and loads [Ward] and [Police].
-// The function now is the engine's clock; nil means the default of [engine.Config].
+// NewCity returns a test fixture that runs on the empty store s, with the districts [Ward] and [Police]. The now
+// function is the engine's system clock. If it is nil, the default of [engine.Config] applies.
 func NewCity(t testing.TB, s store.Store, now func() time.Time) *City {
 	t.Helper()
 	c := AnotherNode(t, s, now)
@@ -41,8 +41,9 @@ func NewCity(t testing.TB, s store.Store, now func() time.Time) *City {
 	return c
 }
 
-// CityWith opens an engine over the empty store of config, and loads [Ward] and [Police].
-// The ward runs the given text of the permit.
+// CityWith returns a test fixture with the districts [Ward] and [Police], using a custom engine configuration. The
+// store in config must be empty. The permit parameter is the YAML text to use for the procedure "permit". CityWith
+// overrides config.Calendars and config.Procedures.
 func CityWith(t testing.TB, config engine.Config, permit string) *City {
 	t.Helper()
 	config.Calendars = procedures.Calendar
@@ -59,7 +60,8 @@ func CityWith(t testing.TB, config engine.Config, permit string) *City {
 	return c
 }
 
-// StaffedCity returns a city with [StaffedWard] and [Inspectorate]. Its virtual clock shows an hour before [Monday].
+// StaffedCity returns an in-memory test fixture with the districts [StaffedWard] and [Inspectorate], which have
+// officers with every kind of permission. Its virtual clock is set to one hour before [Monday].
 func StaffedCity(t *testing.T) *City {
 	c := AnotherNode(t, memory.New(memory.Config{Virtual: true}), nil)
 	Must(t, c.Advance(t.Context(), Monday.Add(-time.Hour)))
@@ -68,7 +70,9 @@ func StaffedCity(t *testing.T) *City {
 	return c
 }
 
-// CityRunning is like [StaffedCity], but also has [Police], and the ward runs the given text of the permit.
+// CityRunning returns an in-memory test fixture with the districts [StaffedWard], [Inspectorate] and [Police]. The
+// permit parameter is the YAML text to use for the procedure "permit". The virtual clock is set to one hour before
+// [Monday].
 func CityRunning(t *testing.T, permit string) *City {
 	texts := map[string]string{"permit": permit, "opinion": ProcedureTexts["opinion"]}
 	// A procedure and its child must both be confidential, or neither.
@@ -95,8 +99,9 @@ func CityRunning(t *testing.T, permit string) *City {
 	return c
 }
 
-// AnotherNode opens an engine over s that knows [ProcedureTexts], and loads no district.
-// The function now is the engine's clock; nil means the default of [engine.Config].
+// AnotherNode opens an engine on the store s without loading any district, for example to simulate a second server. The
+// engine finds its procedures in [ProcedureTexts]. The now function is the engine's system clock. If it is nil, the
+// default of [engine.Config] applies.
 func AnotherNode(t testing.TB, s store.Store, now func() time.Time) *City {
 	t.Helper()
 	return OpenCity(t, engine.Config{
@@ -108,8 +113,8 @@ func AnotherNode(t testing.TB, s store.Store, now func() time.Time) *City {
 	})
 }
 
-// OpenCity opens an engine with the test's own configuration, and loads no district. Unless the configuration lists
-// built-in events, all are on.
+// OpenCity opens an engine with the given configuration, and returns it as a test fixture without loading any district.
+// If config.Builtins is nil, all built-in events are enabled.
 func OpenCity(t testing.TB, config engine.Config) *City {
 	t.Helper()
 	if config.Builtins == nil {
@@ -120,17 +125,17 @@ func OpenCity(t testing.TB, config engine.Config) *City {
 	return CityOf(t, e, config.Store)
 }
 
-// CityOf returns the city of an engine that is already open over s.
+// CityOf wraps an open engine and its store s in a [City].
 func CityOf(t testing.TB, e *engine.Engine, s store.Store) *City {
 	return &City{Engine: e, Client: e.Operator().InDistrict("ward").InLanguage(i18n.EN), T: t, Store: s}
 }
 
-// AsOfficer returns the client of an officer who has signed in, in English.
+// AsOfficer returns a client that acts as the given signed-in officer, and uses English.
 func (c *City) AsOfficer(district, officer string) *engine.Client {
 	return c.As(view.Identity{District: district, Officer: officer, Channel: auth.SignedIn}).InLanguage(i18n.EN)
 }
 
-// AsOf returns a copy of the city whose client reads as of the given time.
+// AsOf returns a copy of c whose client shows the data as it was at the given time.
 func (c *City) AsOf(at time.Time) *City {
 	then := *c
 	then.Client = c.At(at)
@@ -151,5 +156,6 @@ func StartRun(t *testing.T, e *engine.Engine) (stop func()) {
 	}
 }
 
-// SwappedStore is a store whose data a test can replace, as a rollback of its disk would.
+// SwappedStore wraps a store, so that a test can replace the store under a running engine by assigning to the Store
+// field. This simulates a database that is rolled back to an earlier state.
 type SwappedStore struct{ store.Store }

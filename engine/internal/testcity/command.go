@@ -24,10 +24,12 @@ var Monday = time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
 // April is 1 April 2026, a date for which tests schedule changes.
 var April = calendar.DateOf(2026, 4, 1)
 
-// ScanID is the id of an attachment for an engine that stores none, where any 64 bytes will do.
+// ScanID is a well-formed ID of an uploaded file: 64 zero bytes in base64. An engine that does not store attachments
+// accepts it without an upload.
 var ScanID = strings.Repeat("A", 86)
 
-// PermitOpening returns the command with which An opens a permit on [Monday]. The command id may be empty.
+// PermitOpening returns a command with which the desk officer "an" opens a case of the procedure "permit" at the time
+// [Monday]. The id parameter is the command's idempotency key, and may be empty.
 func PermitOpening(id string) engine.Opening {
 	return engine.Opening{Procedure: "permit", Applicant: "Trần Thị B", Command: engine.Command{
 		ID: id, Actor: "an", At: Monday,
@@ -35,7 +37,8 @@ func PermitOpening(id string) engine.Opening {
 	}}
 }
 
-// Extension returns the command with which An extends a case timer an hour after [Monday].
+// Extension returns a command with which the desk officer "an" gives more time to the named timer. The amount can be a
+// new due date, such as "2026-03-11". The command is dated one hour after [Monday].
 func Extension(timer, amount string) engine.Command {
 	return engine.Command{
 		ID: "extension", Event: engine.Extend, Actor: "an", At: Monday.Add(time.Hour),
@@ -43,7 +46,7 @@ func Extension(timer, amount string) engine.Command {
 	}
 }
 
-// Erasure returns the command with which An erases the value of a field.
+// Erasure returns a command with which the desk officer "an" erases the personal data in a field of a case.
 func Erasure(field string) engine.Command {
 	return engine.Command{
 		Event: engine.Erase,
@@ -52,7 +55,7 @@ func Erasure(field string) engine.Command {
 	}
 }
 
-// WithInput returns a command with one more input. It leaves the map of the given command as it is.
+// WithInput returns a copy of cmd in which Input[key] is set to value. It does not modify cmd.Input.
 func WithInput(cmd engine.Command, key string, value any) engine.Command {
 	input := map[string]any{}
 	maps.Copy(input, cmd.Input)
@@ -61,7 +64,8 @@ func WithInput(cmd engine.Command, key string, value any) engine.Command {
 	return cmd
 }
 
-// Open sends [PermitOpening] with the given command id.
+// Open opens a case of the procedure "permit" at the time [Monday]; see [PermitOpening]. The id parameter is the
+// command's idempotency key, and may be empty.
 func (c *City) Open(id string) engine.Result {
 	c.T.Helper()
 	a, err := c.OpenCase(c.T.Context(), PermitOpening(id))
@@ -71,7 +75,7 @@ func (c *City) Open(id string) engine.Result {
 	return a
 }
 
-// OpenNow opens a permit at the engine's current time, and returns the id of the case.
+// OpenNow opens a case of the procedure "permit" at the engine's current time, and returns the case's ID.
 func (c *City) OpenNow() string {
 	c.T.Helper()
 	opening := PermitOpening("")
@@ -84,7 +88,8 @@ func (c *City) OpenNow() string {
 	return opened.Case
 }
 
-// OpenWithContact is like [City.OpenNow], for an applicant who leaves an email address or a telephone number.
+// OpenWithContact opens a case of the procedure "permit" at the engine's current time, and returns the case's ID. The
+// contact parameter is the applicant's email address or telephone number. It is sent as the input "phone".
 func (c *City) OpenWithContact(contact string) string {
 	c.T.Helper()
 	opening := PermitOpening("")
@@ -96,7 +101,8 @@ func (c *City) OpenWithContact(contact string) string {
 	return opened.Case
 }
 
-// MustDo sends an event to a case, which must accept it. The zero time means the engine's current time.
+// MustDo sends an event to the case with the given ID on behalf of actor, and fails the test on any error. The at
+// parameter dates the command; the zero time means the engine's current time.
 func (c *City) MustDo(id, event, actor string, at time.Time) engine.Result {
 	c.T.Helper()
 	a, err := c.Do(c.T.Context(), id, engine.Command{Event: event, Actor: actor, At: at})
@@ -106,8 +112,9 @@ func (c *City) MustDo(id, event, actor string, at time.Time) engine.Result {
 	return a
 }
 
-// Act is like [City.MustDo] at the engine's current time, and adds the reason and the missing documents
-// that the event needs.
+// Act sends an event to the case with the given ID on behalf of actor, at the engine's current time. It fails the test
+// on any error. Unlike [City.MustDo], it supplies sample input for the events that need a reason or a list of missing
+// documents.
 func (c *City) Act(id, event, actor string) {
 	c.T.Helper()
 	cmd := engine.Command{Event: event, Actor: actor}
@@ -123,7 +130,8 @@ func (c *City) Act(id, event, actor string) {
 	Must(c.T, err)
 }
 
-// Consult opens a permit and consults the police at the given time. It returns the ids of the permit and its child.
+// Consult opens a "permit" case on [Monday], and asks the police for an opinion at the given time. It runs the
+// background work that opens the opinion as a child case, and returns the IDs of both cases.
 func (c *City) Consult(at time.Time) (parent, child string) {
 	c.T.Helper()
 	parent = c.Open("").Case
@@ -139,8 +147,9 @@ func (c *City) Consult(at time.Time) (parent, child string) {
 	return parent, children[0].ID
 }
 
-// WorkAtRandom opens cases and sends them the given number of commands, some of which are refused.
-// The same seed gives the same commands at the same times. The city must have a virtual clock.
+// WorkAtRandom generates test data by opening "permit" cases and sending them the given number of random commands.
+// Refused commands are ignored. The same seed gives the same commands at the same times. The city must have a virtual
+// clock, which WorkAtRandom advances.
 func (c *City) WorkAtRandom(seed uint64, commands int) {
 	ctx := c.T.Context()
 	random := rand.New(rand.NewPCG(seed, 0))
@@ -160,11 +169,12 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 	ids := c.CaseIDs(view.Query{Open: true})
 
 	for i := range commands {
-		// About half of the commands come a minute after the last one, and the others up to about eight hours.
+		// About half of the commands come one minute after the previous command. The others come up to about eight
+		// hours later.
 		at = at.Add(time.Duration(random.IntN(2)*random.IntN(500)+1) * time.Minute)
 		Must(c.T, c.Advance(ctx, at))
 
-		// A new case every eight commands replaces those that end, and the first gives the commands a case to go to.
+		// Open a case before the first command, and another every eight commands to replace those that end.
 		if i%8 == 0 {
 			opening := PermitOpening("")
 			opening.At = at
@@ -179,9 +189,9 @@ func (c *City) WorkAtRandom(seed uint64, commands int) {
 			cmd.Input = map[string]any{engine.KeyReason: "so"}
 		}
 
-		// Recent cases get the commands, so that some advance far while the older ones are left lying. Every other
-		// command picks among the last 15 instead of the last 5, so a case that has lain for a while may still get one.
-		// The moves are drawn without regard to the case's state, so refusals are expected.
+		// Pick a recent case, so that some cases get far while older cases are neglected. Every second command picks
+		// among the last 15 cases instead of the last 5, so that an idle case is sometimes resumed. The event is chosen
+		// regardless of the case's state, so refusals are expected.
 		recent := min(len(ids), 5+i%2*10)
 		id := ids[len(ids)-1-random.IntN(recent)]
 		if _, err := c.Do(ctx, id, cmd); err != nil && !errors.Is(err, errs.ErrRefused) {
@@ -209,7 +219,7 @@ func Together(n int, do func(i int) (engine.Result, error)) ([]engine.Result, []
 	return results, errs
 }
 
-// ETagAt returns the base of a case of the ward as it was after an entry.
+// ETagAt returns the ETag (version tag) that a case in the district "ward" had just after journal entry number seq.
 func (c *City) ETagAt(id string, seq int64) string {
 	c.T.Helper()
 	then, err := c.InDistrict("ward").AtEntry(id, seq).Case(c.T.Context(), id)

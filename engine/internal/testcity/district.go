@@ -9,7 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// Ward is the file of the district "ward", which runs the permit. An heads the desk, Binh works there, and Chi signs.
+// Ward is the configuration file of the test district "ward", which runs the procedure "permit". The officer An heads
+// the desk, Binh works at the desk, and Chi signs the permits.
 const Ward = `
 language: 1
 district: ward
@@ -25,7 +26,8 @@ procedures:
   permit: {version: 1}
 `
 
-// Police is the file of the district "police", where Dung gives the opinions that the ward asks for.
+// Police is the configuration file of the test district "police". Its officer Dung gives the opinions that the district
+// "ward" asks for.
 const Police = `
 language: 1
 district: police
@@ -38,9 +40,14 @@ procedures:
   opinion: {version: 1}
 `
 
-// StaffedWard is a file of the district "ward" with an officer for each kind of right. An heads the desk and Binh
-// works there. Dung heads the office, which is below the desk, and Chi works there. Hoa heads the archive, which holds
-// no case. Em is the auditor and Gam the administrator. Huong of the province may audit the ward; Khoa may not.
+// StaffedWard is an alternative configuration file for the test district "ward", with an officer for each kind of
+// permission:
+//
+//   - An heads the desk, and Binh works there.
+//   - Dung heads the unit "office", which is below the desk, and Chi works there.
+//   - Hoa heads the archive, which is never assigned a case.
+//   - Em is the auditor, and Gam is the administrator.
+//   - Huong of the [Inspectorate] may audit the ward, but Khoa of the same district may not.
 const StaffedWard = `language: 1
 district: ward
 calendar: vietnam
@@ -57,7 +64,8 @@ roles:
 procedures: {permit: {version: 1}}
 `
 
-// Inspectorate is the file of the district "province", which has the auditors Huong and Khoa.
+// Inspectorate is the configuration file of the test district "province", which has the auditors Huong and Khoa. Only
+// Huong's unit may audit [StaffedWard].
 const Inspectorate = `language: 1
 district: province
 calendar: vietnam
@@ -68,13 +76,15 @@ roles: {}
 procedures: {}
 `
 
-// OtherWard is the file of the district "other", whose officers have the same ids as those of [StaffedWard].
+// OtherWard is the configuration file of the test district "other". Its officers have the same IDs as those of
+// [StaffedWard], but are different people.
 var OtherWard = strings.NewReplacer(
 	"district: ward", "district: other",
 	"  auditor: [\"province:inspectors\"]\n", "",
 ).Replace(StaffedWard)
 
-// WardWithMail is [Ward] with names and addresses, and with Chi's office above the desk.
+// WardWithMail is a variant of the test district [Ward] for tests of notifications. The officers have names and email
+// addresses, and the desk has contact details. Chi's unit is above the desk in the hierarchy.
 var WardWithMail = strings.NewReplacer(
 	"head: an,", "head: an, parent: office, phone: 0900 000 100, address: 12 phố Chợ,", "calendar:", "title: Phường An Hòa | An Hoa ward\ncalendar:",
 	"an: [desk]", "an: {name: Nguyễn An, email: an@ward.example, roles: [desk]}",
@@ -82,22 +92,25 @@ var WardWithMail = strings.NewReplacer(
 	"chi: [boss]", "chi: {name: Phạm Chi, email: chi@ward.example, roles: [boss]}",
 ).Replace(Ward)
 
-// MergedWard is the file of the district "city-ward", which continues [Ward].
+// MergedWard is the configuration file of the test district "city-ward". Loading it merges the district [Ward] into
+// "city-ward".
 var MergedWard = strings.NewReplacer(
 	"district: ward", "district: city-ward\ncontinues: ward",
 ).Replace(Ward)
 
-// PowerCut replaces "units:" in a district file to close the district on Wednesday 4 March 2026.
+// PowerCut is a fragment of a district's configuration file that closes the offices on Wednesday 4 March 2026. To use
+// it, replace "units:" in the file with PowerCut.
 const PowerCut = `closures:
   - {date: "2026-03-04", title: Mất điện | Power cut}
 units:`
 
-// DistrictFile returns the text of a district as a file.
+// DistrictFile wraps the YAML text of a district's configuration in a file named "district.yaml".
 func DistrictFile(text string) source.File {
 	return source.File{Name: "district.yaml", Text: []byte(text)}
 }
 
-// Load loads the file of any district, which must be accepted.
+// Load creates or updates a district from the YAML text of its configuration. It fails the test if the configuration is
+// rejected.
 func (c *City) Load(text string) admin.DistrictEffect {
 	c.T.Helper()
 	loaded, err := c.TryLoad(text, admin.LoadOptions{})
@@ -105,8 +118,9 @@ func (c *City) Load(text string) admin.DistrictEffect {
 	return loaded
 }
 
-// LoadReopening is Load for a file that omits closures in order to reopen their days. Only an export can do that, so it
-// gives the file the base of its district's current export.
+// LoadReopening is like [City.Load], but can also cancel a closure (a day on which the offices are closed) by omitting
+// it from the text. The engine allows that only in a file that was exported from the current configuration.
+// LoadReopening therefore appends the "base:" line of a fresh export to the text.
 func (c *City) LoadReopening(text string) admin.DistrictEffect {
 	c.T.Helper()
 	district := source.District("", []byte(text)).District
@@ -115,7 +129,8 @@ func (c *City) LoadReopening(text string) admin.DistrictEffect {
 	return c.Load(text + "\nbase: " + exported.Base + "\n")
 }
 
-// TryLoad loads the file of any district as the operator, and returns the error of [admin.Client.LoadDistricts].
+// TryLoad creates or updates a district from the YAML text of its configuration, as the operator. Unlike [City.Load],
+// it returns any error instead of failing the test.
 func (c *City) TryLoad(text string, o admin.LoadOptions) (admin.DistrictEffect, error) {
 	loaded, err := admin.For(c.InDistrict("")).LoadDistricts(c.T.Context(), []source.File{DistrictFile(text)}, o)
 	if err != nil {

@@ -9,18 +9,20 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Inbox is a subscriber that keeps the events that it accepts.
+// Inbox is an event subscriber for tests. It records the events that the engine delivers to it.
 type Inbox struct {
-	// Accept, unless nil, rejects an event by returning an error. Set it before the first event arrives.
+	// Accept, if not nil, is called for each event, and can fail the delivery by returning an error. Set it before the
+	// first event arrives.
 	Accept func(context.Context, view.Event) error
 
-	// Events are the accepted events. Read them only while no delivery is running.
+	// Events holds the accepted events. Read it only while no delivery is running.
 	Events []view.Event
 
 	mu sync.Mutex
 }
 
-// Subscribe subscribes a new inbox under the given name. The function accept may be nil.
+// Subscribe registers a new [Inbox] as an event subscriber with the given name, and returns the Inbox. The accept
+// function becomes [Inbox.Accept], and may be nil.
 func (c *City) Subscribe(name string, accept func(context.Context, view.Event) error) *Inbox {
 	c.T.Helper()
 	b := &Inbox{Accept: accept}
@@ -28,7 +30,8 @@ func (c *City) Subscribe(name string, accept func(context.Context, view.Event) e
 	return b
 }
 
-// Handle keeps an event, unless [Inbox.Accept] returns an error. It is safe for concurrent use.
+// Handle appends e to b.Events. If [Inbox.Accept] returns an error, Handle returns that error instead. It is safe for
+// concurrent use.
 func (b *Inbox) Handle(ctx context.Context, e view.Event) error {
 	if b.Accept != nil {
 		if err := b.Accept(ctx, e); err != nil {
@@ -41,7 +44,8 @@ func (b *Inbox) Handle(ctx context.Context, e view.Event) error {
 	return nil
 }
 
-// Want fails the test unless the events of a case have the given kinds, such as "opened moved". It returns the events.
+// Want returns the events received for the case with the given ID. It fails the test unless their entry kinds, in
+// order, match the space-separated list kinds, such as "opened moved".
 func (b *Inbox) Want(t *testing.T, id, kinds string) (events []view.Event) {
 	t.Helper()
 	b.mu.Lock()
@@ -61,7 +65,8 @@ func (b *Inbox) Want(t *testing.T, id, kinds string) (events []view.Event) {
 	return events
 }
 
-// Parked returns the cases whose delivery is parked, as [engine.Engine.Health] reports them.
+// Parked returns the cases whose events are held back because delivery to a subscriber has failed, as
+// [engine.Engine.Health] reports them.
 func (c *City) Parked() []view.Parked {
 	c.T.Helper()
 	h, err := c.Health(c.T.Context())

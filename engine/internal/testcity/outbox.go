@@ -12,11 +12,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Outbox is a sender of notifications that keeps what it is given.
+// Outbox is a fake notification sender for tests. It records notifications instead of sending them, and can simulate
+// failures.
 type Outbox struct {
-	// IsDown makes sending fail.
+	// IsDown makes every send fail as if the mail server were unreachable.
 	IsDown bool
-	// Notifications of the RejectedTopic, and those to an address that begins with "nobody", are rejected and counted.
+	// RejectedTopic makes notifications with this topic fail permanently. Rejected counts the permanent failures,
+	// including those for email addresses that begin with "nobody".
 	RejectedTopic view.Topic
 	Rejected      int
 
@@ -25,8 +27,9 @@ type Outbox struct {
 	taken int
 }
 
-// SendNotification keeps a notification, unless [Outbox.IsDown] is set or it rejects it; see [Outbox.RejectedTopic].
-// It also fails, but not for good, for an address that begins with "later". It is safe for concurrent use.
+// SendNotification records n for [Outbox.Take], or simulates a failure. It fails temporarily if o.IsDown is set, or if
+// the email address begins with "later". It fails permanently if the address begins with "nobody", or if n has the
+// topic o.RejectedTopic. It is safe for concurrent use.
 func (o *Outbox) SendNotification(_ context.Context, n outbound.Notification) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -48,7 +51,7 @@ func (o *Outbox) SendNotification(_ context.Context, n outbound.Notification) er
 	return nil
 }
 
-// Take returns the notifications that have arrived since the last call. The engine must not be sending meanwhile.
+// Take returns the notifications recorded since the previous call. Do not call it while the engine may be sending.
 func (o *Outbox) Take() []outbound.Notification {
 	arrived := o.all[o.taken:]
 	o.taken = len(o.all)

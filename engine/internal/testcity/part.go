@@ -11,9 +11,13 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// PartTexts returns the files of three procedures by name. The move "consult" of the permit opens two opinions, and
-// "again" returns to the state "check". An opinion may "request" documents from the applicant, for ten days; "finish"
-// and wait to hand its result over; or "refer" to a study, which may do the same but refers no further.
+// PartTexts returns the YAML texts of three procedures, keyed by name, for tests of parallel and nested child cases:
+//
+//   - "permit": the transition "consult" opens two "opinion" child cases, and "again" then returns to the state
+//     "check".
+//   - "opinion": "request" gives the applicant ten days to supply documents, "finish" waits for the applicant to
+//     collect the result, and "refer" opens a "study" child case.
+//   - "study": the same as "opinion", but without "refer".
 func PartTexts() map[string]string {
 	study := strings.NewReplacer(
 		"documents: {", "documents: {plan: Bản vẽ | Plan, ",
@@ -49,7 +53,7 @@ func PartTexts() map[string]string {
       studied: {title: Đã có kết quả | Studied, after: all children, to: asked}
   agreed:`,
 	).Replace(study)
-	// The permit's timer is not paused while the opinions are awaited. The applicant then keeps the promised date, and
+	// Do not pause the permit's timer while it waits for the opinions. The applicant's due date then stays fixed, and
 	// tests can check that a child's request for documents does not move it.
 	permit := strings.NewReplacer(
 		"    transitions:\n      answered:", `      second: {procedure: opinion, at: police, with: {question: form, about: name}}
@@ -66,11 +70,12 @@ func PartTexts() map[string]string {
 	}
 }
 
-// PoliceWithStudies is [Police] for the procedures of [PartTexts].
+// PoliceWithStudies is a variant of the test district [Police] that also runs the procedure "study" of [PartTexts].
 var PoliceWithStudies = Police + "  study: {version: 1}\n"
 
-// CityOfParts opens an engine over the empty store of config, with procedures like those of [PartTexts]. It loads
-// [WardWithMail] and [PoliceWithStudies].
+// CityOfParts returns a test fixture for nested child cases, with the districts [WardWithMail] and [PoliceWithStudies].
+// The store in config must be empty. The texts parameter supplies the procedures, and is normally the result of
+// [PartTexts] or an edited copy.
 func CityOfParts(t testing.TB, config engine.Config, texts map[string]string) *City {
 	t.Helper()
 	config.Calendars = procedures.Calendar
@@ -87,7 +92,7 @@ func CityOfParts(t testing.TB, config engine.Config, texts map[string]string) *C
 	return c
 }
 
-// AtPolice returns a copy of the city whose client is the operator's for the district "police".
+// AtPolice returns a copy of c whose client works in the district "police".
 func (c *City) AtPolice() *City {
 	police := *c
 	police.Client = c.InDistrict("police")

@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// ProcedureTexts holds the files of two procedures by name. The ward runs "permit", whose move "consult" opens
-// an "opinion" at the police as a child case. Tests must not change the map.
+// ProcedureTexts holds the YAML texts of the two standard test procedures, keyed by name. The district [Ward] runs
+// "permit". Its transition "consult" opens an "opinion" child case in the district [Police]. Tests must not modify the
+// map.
 var ProcedureTexts = map[string]string{
 	"permit": `
 language: 1
@@ -90,7 +91,8 @@ states:
 `,
 }
 
-// ProcedureFile returns a file of [ProcedureTexts], or [fs.ErrNotExist]. It fits [engine.Config.Procedures].
+// ProcedureFile returns the text of the named procedure in [ProcedureTexts], or [fs.ErrNotExist]. Use it as
+// [engine.Config.Procedures].
 func ProcedureFile(name string) ([]byte, error) {
 	if text, ok := ProcedureTexts[name]; ok {
 		return []byte(text), nil
@@ -98,14 +100,15 @@ func ProcedureFile(name string) ([]byte, error) {
 	return nil, fs.ErrNotExist
 }
 
-// ConfidentialPermit is the permit as a confidential procedure. It opens no child case, because the child would
-// have to be confidential too.
+// ConfidentialPermit is a confidential variant of the test procedure "permit". It opens no child case, because the
+// child's procedure would have to be confidential too.
 var ConfidentialPermit = strings.NewReplacer(
 	"version: 1", "version: 1\nconfidential: true", "waits_for: child", "waits_for: agency", "after: all children, ", "",
 	"    opens:\n      opinion: {procedure: opinion, at: police, with: {question: form, about: name}}\n", "",
 ).Replace(ProcedureTexts["permit"])
 
-// WithSupplement adds to the text of a permit the move "request", which asks the applicant for missing documents.
+// WithSupplement edits the YAML text of the test procedure "permit". It adds the transition "request", which asks the
+// applicant for missing documents, and the state "lacking", which waits for them.
 var WithSupplement = strings.NewReplacer(
 	"documents: {form: Đơn | Form}", "documents: {form: Đơn | Form, plan: Bản vẽ | Plan}",
 	"      consult:", "      request: {title: Yêu cầu | Request, needs: [reason, lacks], at_most: 1, issues: supplement_request, to: lacking}\n      consult:",

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ComparableState is the state of a case without the sequence number and time of its last entry, which depend on
-// when the sweeps ran.
+// ComparableState is the state of a case in a form that tests can compare between runs. The sequence number, time and
+// ETag of the last entry are cleared, because they depend on when background work ran.
 type ComparableState struct {
 	Case     view.Case
 	Values   map[string]string
@@ -19,8 +19,9 @@ type ComparableState struct {
 	Next     []string
 }
 
-// Snapshot returns every case of the city by id, as of the time of the city's client.
-// It also checks that the list, the proofs and the account agree with each case.
+// Snapshot returns the state of every case in every district, keyed by case ID, as the city's client sees it. It also
+// fails the test if a case's entry in the case list differs from its detail view, or if the case fails
+// [City.CheckProofs] or [City.CheckBreakdown].
 func (c *City) Snapshot() map[string]ComparableState {
 	c.T.Helper()
 	all := map[string]ComparableState{}
@@ -40,7 +41,8 @@ func (c *City) Snapshot() map[string]ComparableState {
 	return all
 }
 
-// CheckProofs checks that the proof of every due date of a case arrives at that due date.
+// CheckProofs checks each due date and target date of a case against its proof, which is the step-by-step calculation
+// shown to users. It fails the test if the calculation arrives at a different date.
 func (c *City) CheckProofs(v *view.CaseDetail) {
 	c.T.Helper()
 	for _, d := range v.Dues {
@@ -53,8 +55,11 @@ func (c *City) CheckProofs(v *view.CaseDetail) {
 	}
 }
 
-// CheckBreakdown checks that the spans of a case have no gap or overlap, and that the rows add up to the time of those
-// that are not waiting.
+// CheckBreakdown fails the test if a case's time breakdown (who used how much time) is inconsistent. The breakdown
+// divides the case's life into spans, and each span must begin where the previous one ends.
+//
+// It also has a row of totals for each step, and the rows must add up to the spans. Spans with the reason "waiting", as
+// during a suspension, belong to no row and are left out.
 func (c *City) CheckBreakdown(v *view.CaseDetail) {
 	c.T.Helper()
 

@@ -18,10 +18,11 @@ func Must(t testing.TB, err error) {
 	}
 }
 
-// ErrOf returns the error of a call that has two results.
+// ErrOf discards the first of two results and returns the error, so that a test can write Must(t, ErrOf(f())).
 func ErrOf[T any](_ T, err error) error { return err }
 
-// RefusalCode returns the code of a refusal, or the text of any other error.
+// RefusalCode returns the code of an [errs.RefusedError], with which the engine refuses a command. For any other error
+// it returns the error's text, and for nil it returns "<nil>".
 func RefusalCode(err error) string {
 	var r *errs.RefusedError
 	if errors.As(err, &r) {
@@ -38,7 +39,8 @@ func Deref[T any](p *T) (v T) {
 	return v
 }
 
-// Replaced returns file with replacement for the first occurrence of old. It panics if old does not occur.
+// Replaced is like strings.Replace(file, old, replacement, 1), but panics if file does not contain old. A test
+// therefore cannot silently use the unchanged text.
 func Replaced(file, old, replacement string) string {
 	if !strings.Contains(file, old) {
 		panic(old + " is not in the file")
@@ -46,8 +48,8 @@ func Replaced(file, old, replacement string) string {
 	return strings.Replace(file, old, replacement, 1)
 }
 
-// ItemsText returns the names and values of stored items as one text, in which a test can search for what must not be
-// stored.
+// ItemsText formats a store's key-value items as text, one per line. A test can search the text for data that must not
+// be stored.
 func ItemsText(items []store.Item) string {
 	var text strings.Builder
 	for _, item := range items {

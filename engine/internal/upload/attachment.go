@@ -1,7 +1,9 @@
-// Package upload receives the files that commands hand in, and opens them again.
+// Package upload stores and opens the files that users attach to cases. The engine's client calls it to receive an
+// upload, commands call it to validate the submitted files, and queries call it to serve downloads.
 //
-// A [Receiver] stores a file, binds it to its sender and charges it to their quota. The sender gets an ID to put into a
-// command. [Parse] reads that ID, and [MayHandIn] checks that the file is theirs.
+// A [Receiver] stores a file, ties it to its uploader, and charges it to the uploader's quota. The uploader gets an ID
+// to put in a command. [Parse] decodes that ID, and [MayHandIn] checks that the caller may submit the file. [Open]
+// opens a stored file.
 package upload
 
 import (
@@ -26,10 +28,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// onPaper is engine.OnPaper.
+// onPaper is the value of engine.OnPaper. A command gives it instead of a file's ID if the document was received on
+// paper.
 const onPaper = "on_paper"
 
-// Attachment mirrors engine.Attachment, which documents it.
+// Attachment describes an uploaded file. It must have the same fields as engine.Attachment, which documents them.
 type Attachment struct {
 	ID     string
 	Name   string
@@ -38,7 +41,11 @@ type Attachment struct {
 	Inline bool
 }
 
-// Named returns the attachment with a clean file name, which the new ID includes.
+// Named returns a copy of the attachment with the given file name. The name is sanitised, and is also encoded in the
+// copy's ID.
+//
+// If the file's type was detected from its content, Named adds a missing extension: a PDF named "scan" becomes
+// "scan.pdf". Otherwise the name's extension determines the type.
 func (a Attachment) Named(name string) Attachment {
 	a.Name = cleanFileName(name)
 	ending := strings.Replace(extension(a.Name), ".jpeg", ".jpg", 1)
@@ -47,24 +54,26 @@ func (a Attachment) Named(name string) Attachment {
 		a.Name = cleanFileName(a.Name + DownloadExtension(a))
 	}
 
-	a.ID, _, _ = strings.Cut(a.ID, ".") // without an earlier name
+	a.ID, _, _ = strings.Cut(a.ID, ".") // drop any earlier name
 	if a.Name != "" {
 		a.ID += "." + base64.RawURLEncoding.EncodeToString([]byte(a.Name))
 	}
 
-	// A name does not override the type that the content shows.
+	// Use the extension only if the content did not reveal the type.
 	if !a.isRecognised() {
 		a.Type = cmp.Or(officeTypes[extension(a.Name)], attachment.UnknownType)
 	}
 	return a
 }
 
-// isRecognised reports whether the type of the attachment was read from its bytes.
+// isRecognised reports whether the attachment has a type that is detected from the file's content: an image, PDF, DOCX
+// or XLSX.
 func (a Attachment) isRecognised() bool {
 	return a.Inline || a.Type == procedure.DOCX.MediaType() || a.Type == procedure.XLSX.MediaType()
 }
 
-// cleanFileName returns the last 200 characters of a file's name, without folders and control characters.
+// cleanFileName sanitises a file name that a user has supplied. It removes folders, surrounding spaces and unprintable
+// characters, normalises the name to Unicode NFC, and keeps at most the last 200 characters.
 func cleanFileName(name string) string {
 	base := name[strings.LastIndexAny(name, `/\`)+1:]
 	base = norm.NFC.String(strings.TrimSpace(base))
@@ -72,7 +81,8 @@ func cleanFileName(name string) string {
 	return string(letters[max(0, len(letters)-200):])
 }
 
-// extension returns the end of a file's name, such as ".docx", or "" if it has no plain one.
+// extension returns the extension of a file name in lower case, such as ".docx". It returns "" unless the extension is
+// a dot followed by 1 to 8 ASCII letters or digits.
 func extension(name string) string {
 	ext := strings.ToLower(path.Ext(name))
 	if len(ext) < 2 || len(ext) > 9 || strings.Trim(ext[1:], "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
@@ -81,14 +91,16 @@ func extension(name string) string {
 	return ext
 }
 
-// officeTypes are the types of the office documents that are known only by their extension. A browser saves them.
+// officeTypes maps file extensions to media types, for the office formats that are not detected from a file's content.
+// Browsers download such files instead of displaying them.
 var officeTypes = map[string]string{
 	".doc": "application/msword",
 	".odt": "application/vnd.oasis.opendocument.text",
 	".xls": "application/vnd.ms-excel",
 }
 
-// AttachmentFile mirrors engine.AttachmentFile, which documents it.
+// AttachmentFile is an uploaded file that is open for reading. It mirrors engine.AttachmentFile, which documents the
+// fields.
 type AttachmentFile struct {
 	Attachment
 	io.ReadSeekCloser
@@ -96,15 +108,17 @@ type AttachmentFile struct {
 	SaveAs string
 }
 
-// Parse returns the files in a value of Command.Input: IDs separated by commas, or OnPaper, which has
-// none. The ID of a file holds its salt and digest and, after a dot, its name if it has one. ok is false if an ID is
-// malformed.
+// Parse decodes the value that a command gives for a document: a comma-separated list of the IDs of uploaded files. The
+// value "on_paper" gives an empty list. ok is false if any ID is malformed.
+//
+// An ID is the file's salt and SHA-256 digest, optionally followed by a dot and the file's name. Both parts are in
+// unpadded base64url.
 func Parse(text string) (files []record.File, ok bool) {
 	if text == onPaper {
 		return []record.File{}, true
 	}
 
-	encoding := base64.RawURLEncoding.Strict() // it rejects stray bits at the end, which no ID from Upload has
+	encoding := base64.RawURLEncoding.Strict() // reject non-zero trailing bits, which no genuine ID has
 	for id := range strings.SplitSeq(text, ",") {
 		encodedSecret, encodedName, _ := strings.Cut(strings.TrimSpace(id), ".")
 		saltAndDigest, err := encoding.DecodeString(encodedSecret)
@@ -122,14 +136,14 @@ func Parse(text string) (files []record.File, ok bool) {
 		files = append(files, record.File{
 			Salt:   saltAndDigest[:sha256.Size],
 			Digest: saltAndDigest[sha256.Size:],
-			Name:   cleanFileName(string(name)), // the caller can write any name into an ID, bypassing Named
+			Name:   cleanFileName(string(name)), // clean it again, because a caller can put any name in an ID
 		})
 	}
 	return files, true
 }
 
-// DownloadExtension returns the extension for a download: that of the detected type if there is one, and otherwise
-// that of the file's own name.
+// DownloadExtension returns the file extension under which to download an attachment, such as ".pdf". It uses the type
+// that was detected from the content. If no type was detected, it uses the extension of a.Name, which may be "".
 func DownloadExtension(a Attachment) string {
 	switch {
 	case !a.isRecognised():
@@ -144,11 +158,14 @@ func DownloadExtension(a Attachment) string {
 	return "." + strings.Replace(subtype, "jpeg", "jpg", 1)
 }
 
-// Open opens the file with a commitment and a name. It returns nil if the file is not here.
+// Open opens an uploaded file for reading, and detects its type. The commitment is the salted hash that identifies the
+// file, and name is the file name to show to users. The caller must close the file.
+//
+// Open returns nil and no error if the file is not stored, or if attachments is nil.
 func Open(
 	ctx context.Context, attachments store.Attachments, commitment journal.Commitment, name string,
 ) (*AttachmentFile, error) {
-	if attachments == nil { // this engine keeps only the commitments to files
+	if attachments == nil { // this engine records only the hashes of files
 		return nil, nil
 	}
 
@@ -168,6 +185,6 @@ func Open(
 	file := &AttachmentFile{Attachment: Attachment{Size: stored.Size}, ReadSeekCloser: stored}
 	file.Type, file.Inline = detector.ContentType()
 	file.Attachment = file.Named(name)
-	file.ID = "" // Named has made one of the name alone, which no command could use
+	file.ID = "" // Named has built an ID from the name alone, which no command could use
 	return file, nil
 }

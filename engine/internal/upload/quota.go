@@ -16,32 +16,36 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// applicantUploadQuota is how many bytes one applicant may upload in a day, including those that they hand in.
+// applicantUploadQuota is the number of bytes that one applicant may upload in 24 hours. Files count even after they
+// have been submitted with a command.
 const applicantUploadQuota = 200 << 20
 
-// minUploadShare limits the number of files too: even the smallest file is charged quota/minUploadShare bytes.
+// minUploadShare is the maximum number of files within one quota. The limit is enforced by charging every file at least
+// quota/minUploadShare bytes.
 const minUploadShare = 512
 
-// uploadLedger has the uploads that count against each sender's quota. It is not a cache: the store does
-// not know who sent a file.
+// uploadLedger tracks, in memory, the uploads that count against each sender's quota. It cannot be rebuilt from the
+// store, because the store does not record who sent a file.
 type uploadLedger struct {
 	mu       sync.Mutex
 	bySender map[string]*uploads
-	swept    time.Time // when idle senders were last dropped
+	swept    time.Time // when idle senders were last removed
 }
 
-// sweepInterval is how often the ledger drops its idle senders. Every applicant is a sender, so it would otherwise grow
-// for as long as the engine runs.
+// sweepInterval is how often an uploadLedger removes its idle senders. Every applicant who uploads a file is a sender,
+// so the ledger would otherwise grow for as long as the engine runs.
 const sweepInterval = time.Hour
 
-// of returns the uploads of a sender who begins another at the time now. They are empty at first.
+// of returns the uploads that count against a sender's quota, and creates an empty list for a new sender. Call it when
+// the sender begins an upload, because it records the given time as the sender's last activity. It also removes idle
+// senders, at most once per sweepInterval.
 func (l *uploadLedger) of(sender string, now time.Time) *uploads {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	if now.Sub(l.swept) >= sweepInterval {
 		l.swept = now
-		// An upload expires after AttachmentLifetime, so a sender who has begun none for that long can be forgotten.
+		// Uploads expire after AttachmentLifetime, so a sender who has been idle for that long can be forgotten.
 		maps.DeleteFunc(l.bySender, func(_ string, own *uploads) bool {
 			return now.Sub(own.lastBegan) >= txn.AttachmentLifetime
 		})
@@ -57,28 +61,33 @@ func (l *uploadLedger) of(sender string, now time.Time) *uploads {
 	return l.bySender[sender]
 }
 
-// uploads are the attachments that one sender has sent to this engine, and that still count.
+// uploads holds the files that one sender has uploaded through this engine and that still count against the sender's
+// quota.
 type uploads struct {
-	lastBegan time.Time // guarded by the lock of the ledger
+	lastBegan time.Time // when the latest upload began; guarded by uploadLedger.mu
 
 	mu   sync.Mutex
 	all  []*upload
-	used int64 // bytes
+	used int64 // the total bytes charged
 }
 
+// upload is one file that counts against its sender's quota.
 type upload struct {
-	name    string // in the attachment store; "" while it arrives
+	name    string // the name in the attachment store, or "" while the file is still arriving
 	began   time.Time
 	charged int64 // bytes
 }
 
-// receiveWithinQuota is receive for a sender whose uploads may take up quota bytes. An upload counts for a day, but
-// an officer's only until a command hands it in.
+// receiveWithinQuota stores an uploaded file, and charges its size to the sender's quota, which is in bytes. It returns
+// ErrQuota if the file does not fit.
+//
+// A file counts against the quota for 24 hours. Officers are limited only in their unused uploads, so their files stop
+// counting once they are submitted with a command.
 func (r *Receiver) receiveWithinQuota(
 	ctx context.Context, sender string, quota int64, content io.Reader, from uploader,
 ) (Attachment, error) {
 	config := r.Core.Config
-	if config.Attachments == nil { // the content is discarded, so it takes no space
+	if config.Attachments == nil { // the content is discarded, so no quota is needed
 		return receive(ctx, content, nil, config.Random, from)
 	}
 
@@ -97,12 +106,12 @@ func (r *Receiver) receiveWithinQuota(
 		isApplicant: from.isApplicant, isDiskLow: r.IsDiskLow,
 	}
 	stored, err := receive(ctx, charged, config.Attachments, config.Random, from)
-	if err != nil { // no command can hand in a failed upload, so what it was charged is given back
+	if err != nil { // refund the charge, because a failed upload cannot be used
 		own.release(func(other *upload) bool { return other == arriving })
 		return Attachment{}, err
 	}
 
-	// With a name, the upload can expire or be found to have been handed in.
+	// Record the stored name, which releaseUploads needs before it can release the upload.
 	files, _ := Parse(stored.ID) // receive has just made the ID, so it is well formed
 	own.mu.Lock()
 	defer own.mu.Unlock()
@@ -110,25 +119,29 @@ func (r *Receiver) receiveWithinQuota(
 	return stored, nil
 }
 
-// releaseUploads drops the uploads that have expired. Once over a quarter of an officer's quota is used, it also
-// asks the store which have been handed in, through any engine.
+// releaseUploads makes room in a sender's quota before a new upload. It stops counting the sender's files that have
+// expired.
+//
+// An officer's files also stop counting once they have been submitted with a command or deleted. Another server may
+// have handled that command, so releaseUploads asks the store. It does so only if the officer has used over a quarter
+// of the quota.
 func (r *Receiver) releaseUploads(ctx context.Context, own *uploads, quota int64, from uploader) error {
 	now := r.Core.Config.Now()
 
-	// The names are only collected here, so that the store is not asked with the lock held.
+	// Only collect the names here, so that the store is not called with the lock held.
 	var toCheck []string
 	own.release(func(u *upload) bool {
 		if u.name == "" {
-			return false // it is still arriving
+			return false // the file is still arriving
 		}
-		// The check costs one read of the store for each file, which a sender who is far from the quota is spared.
+		// The check costs one read of the store per file, so skip it while the sender is far from the quota.
 		if !from.isApplicant && own.used > quota/4 {
 			toCheck = append(toCheck, u.name)
 		}
 		return now.Sub(u.began) >= txn.AttachmentLifetime
 	})
 
-	// An upload no longer counts once it has been handed in or removed.
+	// An upload no longer counts once it has been submitted or removed.
 	gone := map[string]bool{}
 	for _, name := range toCheck {
 		file, err := r.Core.Config.Attachments.Open(ctx, name)
@@ -141,13 +154,14 @@ func (r *Receiver) releaseUploads(ctx context.Context, own *uploads, quota int64
 		}
 
 		gone[name] = file.Attached
-		_ = file.Close() // none of it was read
+		_ = file.Close() // nothing was read, so the error does not matter
 	}
 	own.release(func(u *upload) bool { return gone[u.name] })
 	return nil
 }
 
-// release drops the uploads that match. It calls match with the lock held.
+// release removes the uploads for which match returns true, so that they no longer count against the sender's quota. It
+// calls match with own.mu held.
 func (own *uploads) release(match func(*upload) bool) {
 	own.mu.Lock()
 	defer own.mu.Unlock()
@@ -159,7 +173,9 @@ func (own *uploads) release(match func(*upload) bool) {
 	}
 }
 
-// chargingReader charges an upload as it arrives, so that parallel ones cannot evade the quota.
+// chargingReader wraps the content of an upload, and charges the sender's quota as the bytes are read. Charging only at
+// the end would let parallel uploads exceed the quota. Read returns ErrQuota if the quota is exceeded, or if the sender
+// is an applicant and the disk is nearly full.
 type chargingReader struct {
 	source io.Reader
 	sender *uploads // all uploads of the sender
@@ -175,7 +191,7 @@ func (c *chargingReader) Read(b []byte) (int, error) {
 	n, err := c.source.Read(b)
 	c.read += int64(n)
 
-	// One check at the start would let a large upload, or many at once, take the rest of the disk.
+	// Check on every read. A single check at the start would let a large upload, or many at once, fill the disk.
 	if c.isApplicant && c.isDiskLow != nil && c.isDiskLow() {
 		return 0, errs.New(errs.ErrQuota, "files cannot be received online at the moment").
 			WithHint("try again later, or bring them to the one-stop desk")

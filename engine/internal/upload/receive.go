@@ -21,16 +21,19 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Receiver stores the uploads of one engine. It is safe for concurrent use, and must not be copied.
+// Receiver stores uploaded files for one engine, and enforces the upload quotas. It is safe for concurrent use, and
+// must not be copied.
 type Receiver struct {
 	Core      *core.Engine
-	Quota     int64       // Config.UploadQuota
-	IsDiskLow func() bool // Config.IsDiskLow
+	Quota     int64       // an officer's quota in bytes; see engine.Config.UploadQuota
+	IsDiskLow func() bool // may be nil; see engine.Config.IsDiskLow
 
 	ledger uploadLedger
 }
 
-// Receive stores a file for a caller who may move cases, and charges it to their quota.
+// Receive stores an uploaded file, and returns the ID with which a command can submit it. The scope identifies the
+// caller, who must be allowed to send commands to cases. The file counts against the quota of the officer or applicant
+// who sends it. The operator (the program that runs the engine) has no quota.
 func (r *Receiver) Receive(ctx context.Context, scope snapshot.Scope, content io.Reader) (Attachment, error) {
 	ctx, call, err := core.Begin(ctx, scope.WithOutsiders(), core.Present)
 	if err != nil {
@@ -42,20 +45,19 @@ func (r *Receiver) Receive(ctx context.Context, scope snapshot.Scope, content io
 
 	config := r.Core.Config
 	attachments := config.Attachments
-	if call.IsRewound() { // a client for another time is read-only
+	if call.IsRewound() { // a client that views a past time is read-only, so discard the content
 		attachments = nil
 	}
 
-	// An applicant's call runs with the operator's rights, so it is told apart first. Each applicant has a quota of
-	// their own, so that one cannot use up that of a whole portal.
+	// Check for an applicant first, because an applicant's call runs with the operator's rights. Each applicant has a
+	// separate quota, so that one person cannot use up the quota of a whole portal.
 	if call.Applicant.IsSet() {
 		from := uploader{person: call.Person(), isApplicant: true}
 		return r.receiveWithinQuota(ctx, call.Person(), applicantUploadQuota, content, from)
 	}
 
-	// The quota limits what one sender keeps in the store, so it is pointless if nothing is stored. The operator is the
-	// program that runs the engine and may upload for any officer, so it has no quota, and any caller but an applicant
-	// may hand in its files.
+	// No quota is needed if nothing is stored. The operator has no quota either, because it may upload on behalf of any
+	// officer. For the same reason, any caller except an applicant may submit the operator's files.
 	if attachments == nil || call.IsOperator {
 		return receive(ctx, content, attachments, config.Random, uploader{person: anyUploader})
 	}
@@ -63,14 +65,17 @@ func (r *Receiver) Receive(ctx context.Context, scope snapshot.Scope, content io
 	return r.receiveWithinQuota(ctx, sender, r.Quota, content, uploader{person: call.Who.Person()})
 }
 
-// uploader is who sends a file.
+// uploader identifies the person who sends a file.
 type uploader struct {
-	person      string // who may hand it in
+	person      string // who may submit the file with a command, or anyUploader
 	isApplicant bool
 }
 
-// receive writes an upload to attachments, or discards its content if attachments is nil. It binds the file to the
-// uploader, which [MayHandIn] checks later.
+// receive writes an uploaded file to attachments, and returns its ID, size and type. If attachments is nil, the content
+// is hashed but not stored. The ID is tied to the uploader, so that [MayHandIn] can later check who may submit the
+// file.
+//
+// receive rejects an empty file, and an applicant's file of an unsupported type. It applies no quota.
 func receive(
 	ctx context.Context, content io.Reader, attachments store.Attachments, random io.Reader, from uploader,
 ) (Attachment, error) {
@@ -79,7 +84,8 @@ func receive(
 		return Attachment{}, fmt.Errorf("cannot generate a salt: %w", err)
 	}
 
-	// write copies the content, and only then knows the name to store it under, which depends on its digest.
+	// write copies the content, and then returns the name under which to store it. The name depends on the content's
+	// digest, so it is not known earlier.
 	var (
 		file     = record.File{Salt: bindSalt(salt, from.person)}
 		source   = &errorReader{Reader: content}
@@ -92,12 +98,12 @@ func receive(
 		if err != nil {
 			return "", err
 		}
-		// A failed scan can leave an empty file, which would otherwise count as the document that a move needs.
+		// A failed scan can produce an empty file, which would otherwise count as a required document.
 		if received.Size == 0 {
 			return "", errs.New(errs.ErrInvalid, "the document's file is empty").WithHint("scan or save it again")
 		}
 
-		// No document accepts another type from an applicant, so such a file would only take up their quota.
+		// An applicant could never submit a file of another type, so storing it would only use up the quota.
 		received.Type, received.Inline = detector.ContentType()
 		isItsType := func(accepted procedure.FileType) bool { return accepted.MediaType() == received.Type }
 		if from.isApplicant && !slices.ContainsFunc(procedure.FileTypes, isItsType) {
@@ -116,7 +122,7 @@ func receive(
 	} else {
 		err = attachments.Put(ctx, write)
 	}
-	if source.err != nil { // the caller's reader failed, and the store is not to blame
+	if source.err != nil { // report a failure to read the upload as it is, not as a failure of the store
 		return Attachment{}, source.err
 	}
 
@@ -124,7 +130,8 @@ func receive(
 	return received, attachment.Wrap(err)
 }
 
-// errorReader remembers the error of a reader, to tell it from an error of the attachment store.
+// errorReader wraps a reader and remembers its last error other than io.EOF. This distinguishes a failure to read an
+// upload from a failure to store it.
 type errorReader struct {
 	io.Reader
 	err error
@@ -138,21 +145,29 @@ func (r *errorReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// anyUploader is the uploader of the operator's files, which anyone may hand in.
+// anyUploader is used as the uploader of the files that the operator uploads. Any caller except an applicant may submit
+// such a file.
 const anyUploader = ""
 
-// bindSalt returns a salt whose second half is a hash of its first and of who sent the file. A stored file is
-// named after its salt, so nobody can bind it anew, and no engine needs to remember who sent it.
+// bindSalt ties an uploaded file to its uploader, by mixing the person's identity into the file's random 32-byte salt.
+// The result keeps the first half of the salt. Its second half is a hash of the first half and the person.
+//
+// [MayHandIn] repeats the calculation to check the uploader, so no server needs to remember who sent a file. Nobody can
+// tie the file to another person, because the stored file's name depends on the salt.
 func bindSalt(salt []byte, person string) []byte {
 	nonce := salt[:sha256.Size/2]
 	tag := sha256.Sum256(slices.Concat(nonce, []byte(person)))
 	return slices.Concat(nonce, tag[:sha256.Size/2])
 }
 
-// MayHandIn reports whether a file is the caller's to hand in.
+// MayHandIn reports whether a caller may submit an uploaded file with a command. The scope identifies the caller.
+//
+//   - An applicant may submit only their own uploads.
+//   - The operator (the program that runs the engine) may submit any file.
+//   - Anybody else, such as an officer, may submit their own uploads and the operator's.
 func MayHandIn(scope *snapshot.Scope, file record.File) bool {
 	isFrom := func(person string) bool { return bytes.Equal(file.Salt, bindSalt(file.Salt, person)) }
-	if scope.Applicant.IsSet() { // the operator acts for them, but lends them none of its rights to files
+	if scope.Applicant.IsSet() { // check this first, because an applicant's call runs with the operator's rights
 		return isFrom(scope.Person())
 	}
 	return scope.IsOperator || isFrom(scope.Who.Person()) || isFrom(anyUploader)

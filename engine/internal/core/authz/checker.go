@@ -14,28 +14,30 @@ import (
 	"github.com/motcua/motcua/engine/internal/match"
 )
 
-// Checker checks the rights of one call. A missing right is an ErrDenied.
+// Checker checks the caller's permissions during one API call. Its methods report a missing permission as ErrDenied.
 type Checker struct {
 	*snapshot.Snapshot
 	findOfficer FindOfficer
-	// actor is the officer for whom the operator acts, or "". Confidential cases are hidden as from them.
+	// actor is set if the server's operator is acting for an officer, and names that officer. The operator then sees
+	// only the confidential cases that the officer may see.
 	actor string
 
-	posts     map[string]post                  // by district
-	provinces map[string][]*configlog.Metadata // by district; see OthersInProvince
+	posts     map[string]post                  // caches the results of post, by district
+	provinces map[string][]*configlog.Metadata // caches the results of OthersInProvince, by home district
 }
 
-// FindOfficer returns the id of the officer of a district whom somebody has named. Looking a name up checks rights
-// itself, so this package cannot import the package that does it.
+// FindOfficer returns the id of one of a district's officers, given an id or a name that a user has typed. Package
+// lookup supplies the function. This package cannot call lookup directly, because lookup imports it.
 type FindOfficer func(ctx context.Context, district, typed string) (string, error)
 
-// New returns the checker of a call.
+// New returns a Checker for the API call that s belongs to.
 func New(s *snapshot.Snapshot, findOfficer FindOfficer) Checker {
 	return Checker{Snapshot: s, findOfficer: findOfficer, posts: map[string]post{}}
 }
 
-// CheckCaller returns ErrUnauthenticated if the scope names no caller. For a service it also checks that the service
-// may act for whom it names.
+// CheckCaller validates the caller's identity at the start of an API call. It returns ErrUnauthenticated if no caller
+// is named. If the caller is a service (an external program), CheckCaller also checks that the service may act as it
+// claims, for example on behalf of an officer.
 func (c *Checker) CheckCaller(ctx context.Context) error {
 	isNamed := c.Who.Officer != ""
 	if c.Who.Service != nil {
@@ -55,24 +57,29 @@ func (c *Checker) CheckCaller(ctx context.Context) error {
 	return c.checkService(ctx)
 }
 
-// Check returns nil if the caller may perform op in a district, or in every district for "". officer is the id of the
-// officer whose work, token or name op concerns, or "" for the caller.
+// Check returns ErrDenied unless the caller may perform op in the given district. An empty district means every
+// district.
+//
+// Some operations concern an officer's data, such as a worklist or a token. The officer parameter is then that
+// officer's id, or "" for the caller's own data.
 func (c *Checker) Check(ctx context.Context, op auth.Operation, district, officer string) error {
 	if c.IsOperator {
 		return nil
 	}
 
 	right := findRight(op)
-	if right == nil { // an operation that the table of rights lacks is refused, not left open
+	if right == nil { // deny an operation that is missing from auth.Rights
 		return errmap.Denied(i18n.Verbatim(string(op)))
 	}
-	// The check of the post below would refuse this too, but would not say that the right is closed to all services.
+	// Some operations are closed to every service (external program). The loop below would deny them too, but with a
+	// less helpful message.
 	if c.Who.Service != nil && !auth.IsOpenToServices(op) {
 		return errs.New(errs.ErrDenied, "a service account cannot have this permission: %s", right.Title)
 	}
 
-	// A credential that was issued with a token could outlive that token. OpTokenService is not among these, because it
-	// also covers listing and revoking. Issuing the token of a service needs OpTokenNew as well.
+	// A caller who uses an API token must not issue tokens or password links, because these could outlive that token.
+	// This covers issuing a token to a service too, because that also requires OpTokenNew. OpTokenService is not denied
+	// here, because it is also needed to list and revoke services' tokens.
 	issuesCredential := op == auth.OpTokenNew || op == auth.OpPasswordReset
 	if issuesCredential && c.Who.Channel == auth.WithToken {
 		return errs.New(errs.ErrDenied, "a token cannot be used to issue tokens or password links; sign in instead")
@@ -97,7 +104,7 @@ func (c *Checker) Check(ctx context.Context, op auth.Operation, district, office
 // Denied returns the error for a caller who may not perform op.
 func (c *Checker) Denied(op auth.Operation) error { return errmap.Denied(findRight(op).Title) }
 
-// findRight returns the row of Rights for op, or nil.
+// findRight returns the row for op in the permission table auth.Rights, or nil if there is no such row.
 func findRight(op auth.Operation) *auth.Right {
 	i := slices.IndexFunc(auth.Rights, func(r auth.Right) bool { return r.Operation == op })
 	if i < 0 {
@@ -106,9 +113,11 @@ func findRight(op auth.Operation) *auth.Right {
 	return &auth.Rights[i]
 }
 
-// CheckServing returns ErrDenied if the caller is not a serving officer of their own district, as after a typing error
-// in a program. It is called when a case is not found, because "no such case" would not tell such a caller what is
-// wrong. The operator is no officer, and CheckCaller has checked whom a service acts for, so both pass.
+// CheckServing returns ErrDenied unless the caller is a current officer of the district that they claim to belong to.
+// It is called when a case is not found, because the real cause may be a mistyped officer id.
+//
+// The check does not apply to the server's operator, who is not an officer. Nor does it apply to external programs,
+// which [Checker.CheckCaller] has already validated.
 func (c *Checker) CheckServing(ctx context.Context) error {
 	who := c.Who
 	if c.IsOperator || who.Service != nil {
@@ -119,7 +128,7 @@ func (c *Checker) CheckServing(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// There is no organisation if the caller's district is unknown, which is such a typing error too.
+	// Organisation is nil if the caller's district is unknown, for example because its id was mistyped.
 	if post.Organisation != nil && post.Organisation.IsServing(who.Officer) {
 		return nil
 	}
@@ -131,19 +140,22 @@ func (c *Checker) CheckServing(ctx context.Context) error {
 	}
 }
 
-// districtsConcerned returns the districts in each of which the caller needs a right. It never returns none without
-// an error, because anybody would pass a check of no district.
+// districtsConcerned returns the districts in which [Checker.Check] must verify the caller's permission. That is
+// usually just the given district, but an operation on the whole store, for example, concerns all districts.
+//
+// Unless there is an error, the result is never empty, because an empty list would let everybody pass.
 func (c *Checker) districtsConcerned(
 	ctx context.Context, right *auth.Right, district, officer string,
 ) ([]string, error) {
 	home := c.Who.District
-	if right.Officer == auth.ReachEverywhere { // a post in the caller's own district is enough
+	// If every officer has this permission in all districts, check only the caller's own district.
+	if right.Officer == auth.ReachEverywhere {
 		return []string{home}, nil
 	}
 
-	// An operation on the whole store needs the right in every district.
+	// An operation on the whole store requires the permission in every district.
 	if district == "" || right.Administrator == auth.ReachAllDistricts {
-		// A caller who lacks the right at home is refused there, which saves reading all districts.
+		// If the caller lacks the permission in their own district, fail there, to avoid reading all districts.
 		post, err := c.post(ctx, home)
 		if err != nil {
 			return nil, err
@@ -156,12 +168,12 @@ func (c *Checker) districtsConcerned(
 		if err != nil {
 			return nil, err
 		}
-		return append(all, home), nil // home keeps the result from being empty
+		return append(all, home), nil // adding home ensures that the result is not empty
 	}
 
-	// Resetting a password or erasing a login can be a step in taking over an officer's access. That access is also
-	// good in the districts where the officer is a delegated auditor or administrator, so the caller needs the right
-	// there too. Without an officer the login is the caller's own, so there is nothing to take over.
+	// Resetting a password or erasing a login can be used to take over an officer's account. The officer may also be an
+	// auditor or administrator for other districts, so require the permission in those districts too. An empty officer
+	// means the caller's own account, so there is nothing to take over.
 	affectsSignIn := right.Operation == auth.OpPasswordReset || right.Operation == auth.OpDistrictErase
 	if affectsSignIn && officer != "" {
 		delegating, err := c.Today.Districts.DelegatingDistricts(ctx, district, officer)
@@ -174,7 +186,8 @@ func (c *Checker) districtsConcerned(
 	return []string{district}, nil
 }
 
-// Reach returns how far the caller's right to perform op goes in a district.
+// Reach returns the extent of the caller's permission to perform op in a district, such as only their own work or the
+// whole district. It returns [auth.ReachNothing] if the caller lacks the permission.
 func (c *Checker) Reach(ctx context.Context, op auth.Operation, district string) (auth.Reach, error) {
 	if c.IsOperator {
 		return auth.ReachEverywhere, nil
@@ -187,7 +200,7 @@ func (c *Checker) Reach(ctx context.Context, op auth.Operation, district string)
 	return post.reach(findRight(op)), nil
 }
 
-// Allowed returns those districts in which the caller may perform op.
+// Allowed filters districts, and returns only the districts in which the caller has some permission to perform op.
 func (c *Checker) Allowed(ctx context.Context, op auth.Operation, districts []string) (allowed []string, err error) {
 	for _, district := range districts {
 		reach, err := c.Reach(ctx, op, district)
@@ -201,8 +214,9 @@ func (c *Checker) Allowed(ctx context.Context, op auth.Operation, districts []st
 	return allowed, nil
 }
 
-// DistrictsFor returns the districts that a call is about, if the caller may perform op there: the scope's district
-// or, if it has none, those that answer and in which they may.
+// DistrictsFor returns the districts that an API call should cover, after checking that the caller may perform op in
+// them. If the client has selected a district, the result is just that district. Otherwise it is every reachable
+// district in which the caller has the permission.
 func (c *Checker) DistrictsFor(ctx context.Context, op auth.Operation) ([]string, error) {
 	if district := c.Within; district != "" {
 		if err := c.Check(ctx, op, district, ""); err != nil {
@@ -223,17 +237,21 @@ func (c *Checker) DistrictsFor(ctx context.Context, op auth.Operation) ([]string
 		return allowed, nil
 	}
 
-	// Say why there is none. The caller may have the right in a district that did not answer. Otherwise the check of
-	// their own district names the right that they lack. That check can pass if there simply is no district, as for a
-	// date before theirs existed, and the result is then empty.
+	// No district qualifies, so choose the most useful error. First report any unreachable district, because the caller
+	// may have the permission there. Otherwise check the caller's own district, to get an error that names the missing
+	// permission. That check can pass if the query is about a date before the district existed, and the result is then
+	// empty.
 	if err := c.UnlessMissing(); err != nil {
 		return nil, err
 	}
 	return nil, c.Check(ctx, op, c.Who.District, "")
 }
 
-// DistrictFor returns the one district that a call is about, if the caller may perform op there. It returns the
-// district with an ErrDenied too, because the caller may still act there as the desk of another district.
+// DistrictFor returns the district for an API call that needs exactly one, as chosen by [Checker.OneDistrict], and
+// checks that the caller may perform op there.
+//
+// The district is returned even with ErrDenied, because an officer at another district's front desk may still be
+// allowed to receive applications for it.
 func (c *Checker) DistrictFor(ctx context.Context, op auth.Operation) (string, error) {
 	district, err := c.OneDistrict(ctx)
 	if err != nil {
@@ -242,14 +260,18 @@ func (c *Checker) DistrictFor(ctx context.Context, op auth.Operation) (string, e
 	return district, c.Check(ctx, op, district, "")
 }
 
-// DistrictsToReport is DistrictsFor for a report. As of a date before the scope's district existed, it returns the
-// districts of that date which it has continued since, if there are any.
+// DistrictsToReport returns the districts that a report should cover, after checking that the caller may see their
+// reports. It differs from [Checker.DistrictsFor] in one situation only: the report is about a date before a merger
+// created the selected district.
+//
+// The result is then the districts that were later merged. For example, if A and B were merged into C in June, a report
+// on C as of May covers A and B.
 func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	districts, err := c.DistrictsFor(ctx, auth.OpReport)
 	if err != nil {
 		return nil, err
 	}
-	if c.Within == "" { // DistrictsFor has listed the districts as they were at that date
+	if c.Within == "" { // DistrictsFor has already listed the districts as of the report's date
 		return districts, nil
 	}
 
@@ -257,19 +279,21 @@ func (c *Checker) DistrictsToReport(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Logs puts the district itself first. For a date before it existed, it returns its predecessors, if it has any.
+	// If the district existed on the report's date, Logs returns it first. Otherwise Logs returns the districts that
+	// were later merged into it, if any.
 	if existedThen := logs[0] == c.Within; existedThen {
 		return districts, nil
 	}
 
-	// Rights go by today's lineage, so the check above covers the predecessors. They are sorted, as the districts of
-	// DistrictsFor are. One that had already been merged into another by that date is reported as a part of that one.
+	// Permissions follow today's mergers, so the check above also covers the predecessors. Sort them, as DistrictsFor
+	// does. Drop any that had already been merged by that date, because they are reported as part of their successor.
 	slices.Sort(logs)
 	return c.Districts.LineagesAmong(ctx, logs)
 }
 
-// OneDistrict returns the district of a call that needs exactly one: the scope's, or else the
-// caller's own, or else the only one of the store.
+// OneDistrict chooses the district for an API call that needs exactly one. It returns the district that the client has
+// selected, or else the caller's own district, or else the only district in the store. If the choice is ambiguous, it
+// returns ErrInvalid. It checks no permission.
 func (c *Checker) OneDistrict(ctx context.Context) (string, error) {
 	if district := cmp.Or(c.Within, c.Who.District); district != "" {
 		return district, nil
@@ -289,12 +313,13 @@ func (c *Checker) OneDistrict(ctx context.Context) (string, error) {
 	}
 }
 
-// severalDistrictsError returns the error that asks the caller to name one of several districts. It lists a few.
+// severalDistrictsError returns the error for a caller who must choose a district, because the store has several. The
+// message lists the first few as suggestions.
 func (c *Checker) severalDistrictsError(ctx context.Context, all []string) error {
 	var titles []i18n.Text
 	for _, name := range all[:min(len(all), match.MaxSuggestions)] {
 		title := c.Districts.DistrictTitle(ctx, name)
-		if title.VI != name { // DistrictTitle falls back on the id, which must not be shown twice
+		if title.VI != name { // DistrictTitle falls back to the id, which should not be shown twice
 			title = i18n.T("%s: %v", name, title)
 		}
 		titles = append(titles, title)
@@ -311,7 +336,9 @@ func (c *Checker) severalDistrictsError(ctx context.Context, all []string) error
 	}
 }
 
-// AuthorIn returns the caller as the register of a district names them.
+// AuthorIn returns the name to record as the author when the caller changes a district's configuration. That is the
+// officer's id, such as "alice". An officer from another district gets that district as a prefix, as in "east:alice".
+// For the server's operator, the name is [configlog.CommandLine].
 func (c *Checker) AuthorIn(ctx context.Context, district string) (string, error) {
 	if c.IsOperator {
 		return configlog.CommandLine, nil
@@ -323,7 +350,7 @@ func (c *Checker) AuthorIn(ctx context.Context, district string) (string, error)
 		return "", err
 	}
 	if !belongs {
-		return who.District + ":" + who.Officer, nil // their plain id could name someone else there
+		return who.District + ":" + who.Officer, nil // the plain id could mean somebody else in this district
 	}
 	return who.Officer, nil
 }

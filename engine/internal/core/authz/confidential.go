@@ -19,19 +19,26 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ActAs makes the operator meet confidential cases as the officer whom they name would. The name is an id or a
-// display name, or "district:id" for an officer of another district.
+// ActAs records that the server's operator is acting for an officer. From then on, the operator sees a confidential
+// case only if that officer may see it. Without ActAs, the operator sees every case. ActAs has no effect if the caller
+// is not the operator.
+//
+// The actor parameter is the officer's id or display name, or "district:id" for an officer of another district. An
+// empty actor removes the restriction. The values journal.Applicant and journal.Program name no officer, and are
+// ignored.
 func (c *Checker) ActAs(actor string) {
 	if c.IsOperator && actor != journal.Applicant && actor != journal.Program {
 		c.actor = actor
 	}
 }
 
-// Actor returns the officer for whom the operator acts, or "".
+// Actor returns the officer that was set by [Checker.ActAs], or "" if there is none.
 func (c *Checker) Actor() string { return c.actor }
 
-// actorIn returns the id that the name given to ActAs has in a district's lineage. A name that cannot be resolved is
-// returned as it is.
+// actorIn returns the id of the officer for whom the server's operator is acting; see [Checker.ActAs]. The operator may
+// have given a display name, so actorIn looks c.actor up among the district's officers.
+//
+// It returns c.actor unchanged if that has the form "district:id", or if the lookup fails.
 func (c *Checker) actorIn(ctx context.Context, district string) string {
 	if isOfOtherDistrict := strings.Contains(c.actor, ":"); isOfOtherDistrict {
 		return c.actor
@@ -45,19 +52,21 @@ func (c *Checker) actorIn(ctx context.Context, district string) string {
 	return id
 }
 
-// IsHidden reports whether a case must seem not to exist to the caller. That is so in three situations:
+// IsHidden reports whether a case must be treated as if it did not exist, because the caller may not know of it. A case
+// is hidden in three situations:
 //
-//   - the caller is a service, and the case is not among those that [view.Identity] lets it see;
-//   - the caller is only a receiving desk in the case's district, and did not take the case in;
-//   - the case is confidential, and the caller is an officer who may not read it and is no auditor of the district.
+//   - The caller is an external program, and its permissions do not cover the case.
+//   - The caller works at another district's front desk, and may see only the cases that the desk received. This case
+//     is not one of them.
+//   - The case is confidential, and the caller may not read it.
 //
-// An auditor sees the entries of a confidential case even without access to its personal values. The operator sees
-// every case, unless acting for an officer.
+// The district's auditors may know of every case there, even if they may not read its personal data. So may the
+// server's operator, unless acting for an officer.
 func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file *casefile.Case) (bool, error) {
-	if !file.Started() { // a safeguard: the callers pass opened cases, and one without an entry has nothing to hide
+	if !file.Started() { // a safeguard: a case without entries has nothing to hide
 		return false, nil
 	}
-	// The rules for desks and confidential cases below are for people. isServed is false for a confidential case.
+	// For an external program, isServed alone decides. It never lets a program see a confidential case.
 	if c.Who.Service != nil {
 		isServed, err := c.isServed(ctx, machine, file)
 		if err != nil {
@@ -96,16 +105,17 @@ func (c *Checker) IsHidden(ctx context.Context, machine *procedure.Machine, file
 	return !mayRead, nil
 }
 
-// seesAll reports whether no case of a district is hidden from the caller, who is then its auditor or the operator.
+// seesAll reports whether the caller can see all of a district's cases, including confidential cases. That is true for
+// the district's auditors and for the operator (who runs the server). An operator who is acting for an officer sees all
+// cases only if that officer is an auditor.
 func (c *Checker) seesAll(ctx context.Context, district string) (bool, error) {
 	if c.actor == "" {
-		// The right to export journals is that of auditors and the operator, and covers confidential cases.
+		// Only auditors and the operator may export journals, and that permission covers confidential cases.
 		reach, err := c.Reach(ctx, auth.OpAuditExport, district)
 		return reach > auth.ReachNothing, err
 	}
 
-	// The operator acts for an officer, and so sees all only if that officer is an auditor.
-	// An officer of another district is named as "district:id", and may be a delegated auditor here.
+	// An officer of another district is written as "district:id", and may have been appointed as an auditor here.
 	home, officer, isDelegate := strings.Cut(c.actor, ":")
 	if !isDelegate {
 		home = district
@@ -113,7 +123,7 @@ func (c *Checker) seesAll(ctx context.Context, district string) (bool, error) {
 	}
 
 	post, err := c.Today.Districts.PostOf(ctx, home, officer, district)
-	if errors.Is(err, errs.ErrNotFound) { // one of the two districts is unknown, so the officer is no auditor there
+	if errors.Is(err, errs.ErrNotFound) { // one of the two districts is unknown, so the officer is not an auditor there
 		return false, nil
 	}
 	if err != nil {
@@ -122,21 +132,23 @@ func (c *Checker) seesAll(ctx context.Context, district string) (bool, error) {
 	return post.IsAuditor, nil
 }
 
-// Hides is IsHidden for a case that is not read yet. One that does not exist is not hidden.
+// Hides reports whether the case with the given key must be treated as if it did not exist, because the caller may not
+// know of it. It is like [Checker.IsHidden], but loads the case itself. It returns false if the case really does not
+// exist.
 func (c *Checker) Hides(ctx context.Context, key store.Key) (bool, error) {
 	seesAll, err := c.seesAll(ctx, key.District)
 	if err != nil {
 		return false, err
 	}
-	if seesAll { // the case need not be read
+	if seesAll { // no need to load the case
 		return false, nil
 	}
 
-	// A query about the past reads the case as it is today, because today's rights apply.
+	// Even in a query about the past, load the case as it is today, because today's permissions apply.
 	stored, err := c.ForLookup().LoadCase(ctx, key)
 	if errors.Is(err, errs.ErrNotFound) && c.IsPast {
-		// A child case whose opening is due but not yet written exists only in the query's projection. For a query about
-		// the present, the first read has used that projection already.
+		// The case may be a child that is due to be opened, but is not stored yet. It then exists only in the query's
+		// in-memory view of the store, so look there too.
 		stored, err = c.LoadCase(ctx, key)
 	}
 	if errors.Is(err, errs.ErrNotFound) {
@@ -149,8 +161,9 @@ func (c *Checker) Hides(ctx context.Context, key store.Key) (bool, error) {
 	return c.IsHidden(ctx, stored.Machine, stored.Case)
 }
 
-// HidesMention is Hides for a case that a response only mentions, and whose damage must not fail it. A damaged case is
-// hidden unless [Checker.NumberOfDamaged] would name it.
+// HidesMention reports whether a response must omit a reference to a case, such as a link to a related case. It is like
+// [Checker.Hides], but does not fail if the case's journal is corrupt. A corrupt case is hidden unless
+// [Checker.NumberOfDamaged] lets the caller know its number.
 func (c *Checker) HidesMention(ctx context.Context, key store.Key) (bool, error) {
 	isHidden, err := c.Hides(ctx, key)
 	if !errors.Is(err, errs.ErrCorrupt) {
@@ -161,19 +174,22 @@ func (c *Checker) HidesMention(ctx context.Context, key store.Key) (bool, error)
 	return number == "", err
 }
 
-// NumberOfDamaged returns the number of a damaged case, or "" if the caller may not learn it. Nobody can tell who may
-// see that case, so the caller needs a right for all cases of its district, and the case must not be confidential.
+// NumberOfDamaged returns the number of a case whose journal is corrupt, for use in an error or a warning. It returns
+// "" if the caller may not know the number.
+//
+// Without the journal, the case's own access rules cannot be checked. The caller must therefore be allowed to perform
+// op throughout the district, and the case must not be confidential.
 func (c *Checker) NumberOfDamaged(ctx context.Context, op auth.Operation, key store.Key) (string, error) {
 	reach, err := c.Reach(ctx, op, key.District)
 	if err != nil {
 		return "", err
 	}
-	if reach < auth.ReachDistrict || c.Who.Service != nil { // a service sees only its own cases
+	if reach < auth.ReachDistrict || c.Who.Service != nil { // a service sees only some of the district's cases
 		return "", nil
 	}
 
 	rows, err := c.Store.Rows(ctx, []store.Key{key})
-	if errors.Is(err, store.ErrCorrupt) { // the row is damaged too
+	if errors.Is(err, store.ErrCorrupt) { // the row that holds the number is corrupt too
 		return "", nil
 	}
 	if err != nil {
@@ -182,20 +198,21 @@ func (c *Checker) NumberOfDamaged(ctx context.Context, op auth.Operation, key st
 	return record.PublicNumber(&rows[0]), nil
 }
 
-// NameDamaged adds the number of a damaged case to the error about it, if the caller may learn that number. It returns
-// any other error unchanged.
+// NameDamaged improves an error about a corrupt case by adding the case's number, if the caller may know that number.
+// It returns any other error unchanged.
 func (c *Checker) NameDamaged(ctx context.Context, err error) error {
 	damage, isDamage := errors.AsType[*store.CorruptError](err)
 	if !isDamage || !errs.IsDamagedCase(err) {
 		return err
 	}
 
-	// The number only improves the message, so the plain error stands if it cannot be read.
+	// Ignore a failure to read the number, because the number only improves the message.
 	number, _ := c.NumberOfDamaged(ctx, auth.OpCaseShow, store.Key{District: damage.District, Case: damage.Case})
 	return errmap.DamagedCase(number, damage)
 }
 
-// WithoutHidden returns the items whose cases are not hidden from the caller. It reuses the slice.
+// WithoutHidden removes the items that refer to cases which the caller may not know of; see [Checker.HidesMention]. The
+// key function returns the case that an item refers to. The items slice is filtered in place.
 func WithoutHidden[T any](ctx context.Context, c *Checker, items []T, key func(*T) store.Key) ([]T, error) {
 	shown := items[:0]
 	for i := range items {
@@ -210,21 +227,24 @@ func WithoutHidden[T any](ctx context.Context, c *Checker, items []T, key func(*
 	return shown, nil
 }
 
-// SearchPastHidden runs a search of a log for at most limit cases, in which hidden cases take no place. Otherwise they
-// could crowd out a visible case, whose absence would betray them. The result may still have hidden cases, if there
-// was room for them, so the caller must filter it.
+// SearchPastHidden searches one district for up to limit cases, without counting the cases that are hidden from the
+// caller. Otherwise hidden cases could push a visible case out of the result, which would reveal that they exist.
+//
+// The log parameter is the district's id, and search may be called several times with a growing limit. If the first
+// search finds fewer than limit cases, they are returned unfiltered, so the calling code must still remove hidden
+// cases.
 func (c *Checker) SearchPastHidden(
 	ctx context.Context, log string, limit int, search func(limit int) ([]uuid.UUID, error),
 ) ([]uuid.UUID, error) {
 	keyOf := func(id *uuid.UUID) store.Key { return store.Key{District: log, Case: *id} }
 
-	// Ask for twice as many each time, until enough are visible or the log has no more.
+	// Double the limit until enough cases are visible or the search has no more results.
 	for asked := limit; ; asked *= 2 {
 		ids, err := search(asked)
 		if err != nil {
 			return nil, errmap.Wrap(err)
 		}
-		if len(ids) < limit { // these are all, so a hidden case has displaced none
+		if len(ids) < limit { // these are all the matches, so no visible case was pushed out
 			return ids, nil
 		}
 		isExhausted := len(ids) < asked
@@ -239,7 +259,9 @@ func (c *Checker) SearchPastHidden(
 	}
 }
 
-// WithoutHiddenTransitions is WithoutHidden for the cases that a change of a district affects.
+// WithoutHiddenTransitions filters the report of how a configuration change affects cases, for example by reassigning
+// them. It removes the items about cases that are hidden from the caller, such as confidential cases. It modifies the
+// slice.
 func (c *Checker) WithoutHiddenTransitions(
 	ctx context.Context, moved []scheduler.Adjustment,
 ) ([]scheduler.Adjustment, error) {
@@ -247,8 +269,9 @@ func (c *Checker) WithoutHiddenTransitions(
 	return WithoutHidden(ctx, c, moved, keyOf)
 }
 
-// UnlessHidden returns the error of a command, unless that would tell the caller of a case that
-// is hidden from them. It then returns the error for a case that does not exist.
+// UnlessHidden prevents a failed command from revealing a case that is hidden from the caller, such as a confidential
+// case. If the case is hidden, it replaces commandErr with the error for a case that does not exist. Otherwise it
+// returns commandErr. A nil error and ErrUnavailable are never replaced.
 func (c *Checker) UnlessHidden(ctx context.Context, key store.Key, commandErr error) error {
 	if commandErr == nil {
 		return nil

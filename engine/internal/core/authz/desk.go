@@ -15,20 +15,25 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A desk receives applications for the other districts of its province. Its officers get no post in those districts,
-// so Check and Reach give them no right to the cases there. The exception has three conditions, which must all hold:
+// A district's front desk can receive ("take in") applications on behalf of the other districts of its province. Its
+// officers have no job in those districts, so Check and Reach give them no permissions there. This file grants them an
+// exception for the cases that their desk received. Three conditions must all hold:
 //
-//   - the scope has AdmitsDesks, which only some methods of package engine set;
-//   - the operation is among opsForReceivingDesks;
-//   - IsAtDeskOf accepts the officer for that very case, by today's registers.
+//   - The API method allows the exception, by setting AdmitsDesks in its scope. Only some methods of package engine do.
+//   - The operation is in opsForReceivingDesks.
+//   - IsAtDeskOf accepts the officer for that particular case, according to today's configuration.
 //
-// Within such a method, every other case of the district is hidden, as a confidential case is from a stranger.
+// In such a method, all other cases of the district are hidden from the officer, as if they did not exist.
 
-// opsForReceivingDesks is all that an officer may do to a case which their desk took in for another district.
+// opsForReceivingDesks lists the only operations that an officer may perform on a case which their front desk received
+// on behalf of another district.
 var opsForReceivingDesks = []auth.Operation{auth.OpCaseShow, auth.OpCasePersonal, auth.OpCaseDo}
 
-// LineageInProvince returns the register of a district's lineage. It returns nil if the district is unknown, names no
-// province, or has left the database.
+// LineageInProvince returns a district's current configuration, provided that the district belongs to a province. Only
+// districts in a province can receive applications for each other.
+//
+// If the district was merged into another, the result is its successor's configuration. The result is nil if the
+// district is unknown, has no province, or was relocated to another database.
 func (c *Checker) LineageInProvince(ctx context.Context, district string) (*configlog.State, error) {
 	lineage, org, err := c.Today.Districts.LineageOf(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) {
@@ -45,13 +50,17 @@ func (c *Checker) LineageInProvince(ctx context.Context, district string) (*conf
 	if err != nil {
 		return nil, err
 	}
-	if reg.HasLeft() { // it is closed here, so it can neither take a case in nor be given one
+	if reg.HasLeft() { // relocated to another database, so no cases can be received by it or for it
 		return nil, nil
 	}
 	return reg, nil
 }
 
-// ReceiverFor returns the register of home's lineage if its desk receives for a district, and otherwise nil.
+// ReceiverFor checks whether one district's front desk may receive applications for another district. The home
+// parameter names the desk's district. The two must be different districts of the same province. A district that was
+// merged counts as its successor.
+//
+// ReceiverFor returns the current configuration of the desk's district if the check passes, and nil otherwise.
 func (c *Checker) ReceiverFor(ctx context.Context, home, district string) (*configlog.State, error) {
 	ours, err := c.LineageInProvince(ctx, home)
 	if err != nil {
@@ -69,7 +78,7 @@ func (c *Checker) ReceiverFor(ctx context.Context, home, district string) (*conf
 		return nil, nil
 	}
 
-	// Within one lineage an officer's ordinary post decides, so the exception for desks does not apply.
+	// If both now belong to one district, the officer's ordinary permissions apply, and no exception is needed.
 	isSameLineage := ours.District == theirs.District
 	isSameProvince := ours.Timeline.Latest().Province() == theirs.Timeline.Latest().Province()
 	if isSameLineage || !isSameProvince {
@@ -78,18 +87,20 @@ func (c *Checker) ReceiverFor(ctx context.Context, home, district string) (*conf
 	return ours, nil
 }
 
-// IsAtDeskOf reports whether an officer of home is at the desk that took a case in for another district or, if the case
-// is not opened yet, at a desk that may take it in. It is false for every confidential case.
+// IsAtDeskOf reports whether an officer works at the front desk that received a case for another district. If the case
+// is not opened yet, it reports whether the officer's desk may receive it. The home parameter is the officer's own
+// district.
 func (c *Checker) IsAtDeskOf(
 	ctx context.Context, home, officer string, machine *procedure.Machine, file *casefile.Case,
 ) (bool, error) {
 	takenInBy, _ := file.TakenInBy()
 	switch {
-	case machine.Confidential: // such a case can be received only in its own district
+	case machine.Confidential: // a confidential case can be received only in its own district
 		return false, nil
-	case !file.Started() && !machine.IsReceivedAnywhere(): // the procedure is no application that a desk receives
+	// this procedure accepts applications only in the case's own district
+	case !file.Started() && !machine.IsReceivedAnywhere():
 		return false, nil
-	case file.Started() && takenInBy == "": // its own district received it
+	case file.Started() && takenInBy == "": // the case was received in its own district
 		return false, nil
 	}
 
@@ -101,7 +112,7 @@ func (c *Checker) IsAtDeskOf(
 		return false, nil
 	}
 
-	// A desk inherits the cases that were taken in by the districts which its own continues.
+	// After a merger, a desk also inherits the cases that its predecessors received.
 	org := ours.Timeline.Latest()
 	isOurIntake := takenInBy == ours.District || slices.Contains(org.Continues(), takenInBy)
 	if file.Started() && !isOurIntake {
@@ -110,7 +121,11 @@ func (c *Checker) IsAtDeskOf(
 	return HasAnyRole(org, machine.Name, machine.Open.By, officer), nil
 }
 
-// TookIn reports whether the caller is at the desk that took a case in, and the method admits such a desk.
+// TookIn reports whether the caller works at the front desk that received the given case for another district. An
+// applicant may apply at a desk outside the district that handles the case, and that desk then gets limited access to
+// the case.
+//
+// TookIn returns false unless the current API method allows such access (c.AdmitsDesks).
 func (c *Checker) TookIn(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
 	if !c.AdmitsDesks || c.IsOperator || !f.Started() {
 		return false, nil
@@ -118,7 +133,11 @@ func (c *Checker) TookIn(ctx context.Context, m *procedure.Machine, f *casefile.
 	return c.IsAtDeskOf(ctx, c.Who.District, c.Who.Officer, m, f)
 }
 
-// IsOnlyDeskIn reports whether the caller can see nothing of a district's cases, except as a receiving desk.
+// IsOnlyDeskIn reports whether the caller has only a front desk's limited access to a district. A desk may receive
+// applications for another district, and may then see those cases but no others there.
+//
+// It returns false if the caller has ordinary access to the district's cases. It also returns false if the current API
+// method gives desks no such access (c.AdmitsDesks).
 func (c *Checker) IsOnlyDeskIn(ctx context.Context, district string) (bool, error) {
 	if !c.AdmitsDesks {
 		return false, nil
@@ -127,8 +146,11 @@ func (c *Checker) IsOnlyDeskIn(ctx context.Context, district string) (bool, erro
 	return reach == auth.ReachNothing, err
 }
 
-// CheckCase is Check for one case. For opsForReceivingDesks, in a method that admits desks, it also passes if the
-// caller's desk took that case in. It does not check whether the case is hidden.
+// CheckCase returns ErrDenied unless the caller may perform op on the case with the given key. It does not check
+// whether the case is hidden; use [Checker.Hides] for that.
+//
+// Unlike [Checker.Check], it also accepts an officer of another district whose front desk received the case. That
+// exception applies only to opsForReceivingDesks, and only if c.AdmitsDesks is set.
 func (c *Checker) CheckCase(ctx context.Context, op auth.Operation, key store.Key) error {
 	denial := c.Check(ctx, op, key.District, "")
 	if !errors.Is(denial, errs.ErrDenied) {
@@ -138,7 +160,7 @@ func (c *Checker) CheckCase(ctx context.Context, op auth.Operation, key store.Ke
 		return denial
 	}
 
-	// A missing or damaged case gets the same denial as any other, so that the caller cannot learn which exist.
+	// Return the same denial for a missing or corrupt case, so that the caller cannot learn which cases exist.
 	stored, err := c.Today.Node.Cases.ReadCase(ctx, key)
 	if errors.Is(err, store.ErrNotFound) || errors.Is(err, store.ErrCorrupt) {
 		return denial
@@ -157,8 +179,11 @@ func (c *Checker) CheckCase(ctx context.Context, op auth.Operation, key store.Ke
 	return nil
 }
 
-// OthersInProvince returns the lineages for which the desk of home receives, as far as they answer. It reads no other
-// lineage unless that of home names a province.
+// OthersInProvince returns the other districts in the same province as the given district. A front desk may receive
+// applications for any of them.
+//
+// It omits districts that are unreachable or have been merged into another. It returns nil if the given district has no
+// province.
 func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*configlog.Metadata, error) {
 	if others, isKnown := c.provinces[home]; isKnown {
 		return others, nil
@@ -168,7 +193,7 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*configl
 	if err != nil {
 		return nil, err
 	}
-	if ours == nil { // home is unknown, closed or in no province, so its desk receives for nobody
+	if ours == nil { // home is unknown, relocated or in no province
 		return nil, nil
 	}
 
@@ -177,7 +202,7 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*configl
 		return nil, err
 	}
 	province := ours.Timeline.Latest().Province()
-	// As in ReceiverFor, a desk receives neither for its own lineage nor for one that has left the database.
+	// As in ReceiverFor, exclude home itself and any district that was relocated to another database.
 	others := slices.DeleteFunc(all, func(meta *configlog.Metadata) bool {
 		return meta.Province != province || meta.District == ours.District || meta.HasLeft
 	})
@@ -189,7 +214,9 @@ func (c *Checker) OthersInProvince(ctx context.Context, home string) ([]*configl
 	return others, nil
 }
 
-// LogsInProvince returns the logs of OthersInProvince.
+// LogsInProvince returns the ids of the other districts in the same province as the given district. A front desk may
+// receive applications for those districts, so they must be searched to find the desk's cases. The result includes
+// former districts that were merged into them, because those still store their old cases.
 func (c *Checker) LogsInProvince(ctx context.Context, home string) ([]string, error) {
 	others, err := c.OthersInProvince(ctx, home)
 	if err != nil {
@@ -204,7 +231,8 @@ func (c *Checker) LogsInProvince(ctx context.Context, home string) ([]string, er
 	return logs, nil
 }
 
-// HasAnyRole reports whether an officer has one of a procedure's roles, in a unit that is bound to it.
+// HasAnyRole reports whether an officer can act in any of the given roles of a procedure. A district assigns each role
+// of a procedure to certain units, and the officer must hold the role in one of those units.
 func HasAnyRole(org *organisation.View, procedureName string, roles []string, officer string) bool {
 	for _, role := range roles {
 		for _, unit := range org.BoundUnits(procedureName, role) {

@@ -1,9 +1,13 @@
-// Package authz decides what the caller of one call may do and see. Every right is checked here.
+// Package authz checks permissions: what the caller of an API method may do and see. Package core creates a [Checker]
+// for each call, and the packages that implement the API use it as call.Rights.
 //
-// [Checker.Check] compares the caller's post in a district with the table auth.Rights. [Checker.MayRead] guards the
-// personal values of a case, and [Checker.IsHidden] says whether a case exists for the caller at all. Services and
-// the desks that receive for other districts have narrower rules, in service.go and desk.go.
+// [Checker.Check] looks up the caller's post in the permission table auth.Rights. A post is the kind of job that
+// somebody has in a district: officer, head, auditor or administrator. [Checker.MayRead] guards the personal data of a
+// case, and [Checker.IsHidden] decides whether the caller may know that a case exists.
 //
-// Rights are always those of today, whatever time the call asks about. The operator has every right. Whether a move is
-// allowed is not a right: package casefile decides that.
+// Narrower rules apply to services (external programs), in service.go, and to front desks that receive applications for
+// other districts, in desk.go. The operator, who runs the server, has every permission.
+//
+// Today's permissions always apply, even in a query about the past. This package does not decide whether a particular
+// transition is allowed; package decider does.
 package authz

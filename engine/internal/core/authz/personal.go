@@ -15,19 +15,27 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// MayRead reports whether the caller may read the personal values, reasons and attachments of a case.
+// MayRead reports whether the caller may read the personal data of a case, including its attachments and the reasons
+// that officers have written.
 func (c *Checker) MayRead(ctx context.Context, m *procedure.Machine, f *casefile.Case) (bool, error) {
 	access, err := c.Access(ctx, m, f)
 	return access > decider.NoAccess, err
 }
 
-// Access returns why the caller may read the personal values of a case, or NoAccess. Those whose right reaches the
-// whole district count as members, unless the case is confidential. So does a desk for which [Checker.TookIn] is true.
-// The operator counts as a member even of a confidential case, unless acting for an officer.
+// Access returns the grounds on which the caller may read the personal data of a case, or NoAccess. An officer gets
+// MemberAccess if their unit has handled the case. The head of a unit above that unit gets LeaderAccess. A confidential
+// case has stricter rules; see [decider.AccessOf].
+//
+// These callers also get MemberAccess:
+//
+//   - the server's operator, unless the case is confidential and [Checker.ActAs] has limited them to one officer's
+//     access;
+//   - officers at the front desk that received the case for another district;
+//   - auditors, unless the case is confidential.
 func (c *Checker) Access(
 	ctx context.Context, machine *procedure.Machine, file *casefile.Case,
 ) (decider.Access, error) {
-	// A receiving desk comes first, because it needs no post in the case's district.
+	// Check the receiving desk first, because its officers have no other permissions in the case's district.
 	tookIn, err := c.TookIn(ctx, machine, file)
 	if err != nil {
 		return decider.NoAccess, err
@@ -43,9 +51,9 @@ func (c *Checker) Access(
 	switch {
 	case reach == auth.ReachNothing:
 		return decider.NoAccess, nil
-	case c.Who.IsOutsider(): // a service without an officer, so there is no membership of a unit to go by
+	case c.Who.IsOutsider(): // a service that acts for no officer belongs to no unit
 		return c.outsidersAccess(ctx, machine, file)
-	case c.actor != "" && machine.Confidential: // ActAs limits the operator in confidential cases, not in the others
+	case c.actor != "" && machine.Confidential: // ActAs restricts the operator only in confidential cases
 		return c.accessOf(ctx, machine, file, c.actorIn(ctx, file.District))
 	case c.IsOperator:
 		return decider.MemberAccess, nil
@@ -53,7 +61,7 @@ func (c *Checker) Access(
 		return decider.MemberAccess, nil
 	}
 
-	// What remains is decided by the officer's id, which in another district may be somebody else's.
+	// The remaining check uses the officer's id, which could mean somebody else in another district.
 	belongs, err := c.BelongsTo(ctx, file.District)
 	if err != nil {
 		return decider.NoAccess, err
@@ -64,15 +72,16 @@ func (c *Checker) Access(
 	return c.accessOf(ctx, machine, file, c.Who.Officer)
 }
 
-// accessOf returns why an officer of a case's lineage may read it. A query about the past is judged by the case as it
-// is today, so that a move which was taken back opens nothing.
+// accessOf returns the grounds on which an officer of the case's own district may read its personal data, or NoAccess.
+// Even in a query about the past, it uses the case as it is today, so that a transition that was later undone grants no
+// access.
 func (c *Checker) accessOf(
 	ctx context.Context, m *procedure.Machine, file *casefile.Case, officer string,
 ) (decider.Access, error) {
 	today := c.Today
 	if c.IsPast {
 		current, err := today.LoadCase(ctx, record.CaseKey(file.District, file.ID))
-		if errors.Is(err, errs.ErrNotFound) { // a child whose opening is not yet written has no state to judge by
+		if errors.Is(err, errs.ErrNotFound) { // a child case that is due to be opened, but is not stored yet
 			return decider.NoAccess, nil
 		}
 		if err != nil {
@@ -90,12 +99,13 @@ func (c *Checker) accessOf(
 		return decider.NoAccess, err
 	}
 
-	// Another node's clock may be ahead. A case is not judged by an organisation older than its latest entry.
+	// Another server's clock may be ahead of ours, so never use the organisation as it was before the case's latest
+	// entry.
 	return decider.AccessOf(m, reg.Timeline, file, officer, calendar.Later(now, file.At)), nil
 }
 
-// now returns the present time. A query about the present has read it already, and a virtual clock would cost it a
-// read of the store for each case.
+// now returns the current time, for permission checks. A query about the present reuses the time at which it began. A
+// virtual clock is kept in the store, so reading it again would cost a read for each case.
 func (c *Checker) now(ctx context.Context) (time.Time, error) {
 	if c.IsQuery() && !c.IsPast {
 		return c.At, nil
@@ -103,12 +113,13 @@ func (c *Checker) now(ctx context.Context) (time.Time, error) {
 	return c.Today.Now(ctx)
 }
 
-// outsidersAccess is Access for a service that acts for no officer.
+// outsidersAccess decides whether a worker may read a case's personal data. A worker is an external program that does
+// automated tasks, and acts for no officer. It has access only while the case waits for one of its tasks.
 func (c *Checker) outsidersAccess(
 	ctx context.Context, m *procedure.Machine, file *casefile.Case,
 ) (decider.Access, error) {
-	// A worker reads personal values only while the case waits at one of its tasks. A payment is no such task: its
-	// program only confirms an amount, for which it needs no officer's note and none of the applicant's documents.
+	// A payment task grants no access, because confirming an amount needs neither the officers' notes nor the
+	// applicant's documents.
 	if !c.Who.HasTask(file.Task(m)) || m.State(file.State).IsPayment() {
 		return decider.NoAccess, nil
 	}
@@ -123,9 +134,9 @@ func (c *Checker) outsidersAccess(
 	return decider.MemberAccess, nil
 }
 
-// HandsOutReceipt reports whether the caller may get the code on a case's receipt. The code lets anybody act as the
-// applicant, so the right to read is not enough: the caller must also have one of receiptRoles, or stand in for
-// somebody who has.
+// HandsOutReceipt reports whether the caller may see the secret code on a case's receipt. Anybody who has the code can
+// act as the applicant, so permission to read the case is not enough. An officer must also have a role that gives the
+// code to applicants (see receiptRoles), or be a substitute for somebody with such a role.
 func (c *Checker) HandsOutReceipt(ctx context.Context, machine *procedure.Machine, file *casefile.Case) (bool, error) {
 	mayRead, err := c.MayRead(ctx, machine, file)
 	if err != nil {
@@ -157,8 +168,11 @@ func (c *Checker) HandsOutReceipt(ctx context.Context, machine *procedure.Machin
 	return handsOut(c.Who.Officer) || slices.ContainsFunc(org.StandsInFor(c.Who.Officer, now), handsOut), nil
 }
 
-// receiptRoles returns the roles that open a case or issue its receipt. If there are none, the applicant first gets the
-// code with a supplement request, so it returns the roles that issue that.
+// receiptRoles returns the roles that give an applicant the secret code for accessing a case online. The code is
+// printed on the receipt, so these are the roles that open the case or issue its receipt.
+//
+// In some procedures, no officer does either of those things. The code is also printed on a request for missing
+// documents, so the result is then the roles that issue that request.
 func receiptRoles(machine *procedure.Machine) []string {
 	roles := slices.Concat(machine.Open.By, issuersOf(machine, procedure.Receipt))
 	if slices.ContainsFunc(roles, func(by string) bool { return machine.Role(by) != nil }) {
@@ -167,7 +181,9 @@ func receiptRoles(machine *procedure.Machine) []string {
 	return issuersOf(machine, procedure.SupplementRequest)
 }
 
-// issuersOf returns who may make the moves that issue a document.
+// issuersOf returns the roles and other actors that can issue the given document, such as a receipt. A document is
+// issued by a transition, so these are the actors that may make such a transition. If the procedure lets the case's
+// assignee make it, the result includes the role that is responsible for the state.
 func issuersOf(machine *procedure.Machine, document procedure.IssuedDocument) (roles []string) {
 	issuesIt := func(branch procedure.Branch) bool { return slices.Contains(branch.Issues, document) }
 	for _, state := range machine.States {

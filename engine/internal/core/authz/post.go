@@ -11,15 +11,17 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// post is the post of a caller, from which their rights follow.
+// post describes the jobs that the caller has in one district: officer, head of a unit, auditor or administrator. These
+// jobs determine the caller's permissions.
 type post struct {
 	districts.Post
-	isOpen func(auth.Operation) bool // for a service, whether it may perform an operation at all
+	isOpen func(auth.Operation) bool // the operations that a service (an external program) may use; nil for a person
 }
 
-// reach returns the widest reach that a right gives to this post.
+// reach returns the extent to which p has a permission, such as only the officer's own work or the whole district.
+// Somebody with several jobs, such as an officer who is also an auditor, gets the widest extent.
 func (p *post) reach(right *auth.Right) auth.Reach {
-	// A service counts as an officer or a head, but may use only some of their rights.
+	// An external program may count as an officer or a head, but gets only some of their permissions.
 	if p.isOpen != nil && !p.isOpen(right.Operation) {
 		return auth.ReachNothing
 	}
@@ -40,21 +42,27 @@ func (p *post) reach(right *auth.Right) auth.Reach {
 	return widest
 }
 
-// isLeftToProvince reports whether the post is one of a member's own, and the operation decides which rules its cases
-// follow.
+// isLeftToProvince reports whether op is reserved for the province's administrators. In a district that follows its
+// province's shared configuration, the district's own administrators may neither adopt procedure versions nor migrate
+// cases.
 func (p *post) isLeftToProvince(op auth.Operation) bool {
 	isInMember := p.Organisation != nil && p.Organisation.Membership() != nil
 	return isInMember && (op == auth.OpProcedureAdopt || op == auth.OpCaseMigrate)
 }
 
-// allows reports whether the post has a right for the data of officer, where "" is the post's own holder.
+// allows reports whether the caller has a permission over an officer's data, such as a worklist. The receiver p
+// describes the caller's jobs in that officer's district. If officer is "", the data is the caller's own.
+//
+// Depending on those jobs, a permission reaches only the caller's own data, that of the officers whom the caller
+// supervises too, or the whole district.
 func (p *post) allows(right *auth.Right, officer string) bool {
 	reach := p.reach(right)
 	if reach >= auth.ReachDistrict {
 		return true
 	}
 
-	// A delegate from another district has no organisation here, and their id may be somebody else's.
+	// Organisation is nil if the caller belongs to another district. An officer here with the same id is then somebody
+	// else.
 	isOwnData := p.Organisation != nil && (officer == "" || officer == p.Officer)
 	if reach >= auth.ReachOwn && isOwnData {
 		return true
@@ -62,9 +70,10 @@ func (p *post) allows(right *auth.Right, officer string) bool {
 	return reach == auth.ReachUnits && p.leads(officer)
 }
 
-// leads reports whether the post's holder heads a unit of officer, or a unit above one.
+// leads reports whether p.Officer supervises the given officer, as the head of that officer's unit or of a unit above
+// it.
 func (p *post) leads(officer string) bool {
-	if p.Organisation == nil { // the holder is of another lineage, and heads no unit here
+	if p.Organisation == nil { // p.Officer belongs to another district, and heads no unit here
 		return false
 	}
 
@@ -85,7 +94,8 @@ func (p *post) leads(officer string) bool {
 	return false
 }
 
-// post returns the post that the caller has in a district today. A call reads it only once.
+// post returns the jobs that the caller currently has in a district, such as officer or auditor, which determine their
+// permissions. The result is cached for the rest of the API call.
 func (c *Checker) post(ctx context.Context, district string) (post, error) {
 	if known, ok := c.posts[district]; ok {
 		return known, nil
@@ -99,7 +109,7 @@ func (c *Checker) post(ctx context.Context, district string) (post, error) {
 		found.Post, err = c.Today.Districts.PostOf(ctx, c.Who.District, c.Who.Officer, district)
 	}
 	if errors.Is(err, errs.ErrNotFound) {
-		found = post{} // nobody has a post in, or from, an unknown district
+		found = post{} // the district, or the caller's own district, is unknown
 	} else if err != nil {
 		return post{}, err
 	}
@@ -108,7 +118,8 @@ func (c *Checker) post(ctx context.Context, district string) (post, error) {
 	return found, nil
 }
 
-// BelongsTo reports whether the caller is of a district's lineage. In any other, their id may be somebody else's.
+// BelongsTo reports whether the caller belongs to the given district. Districts that have been merged count as one.
+// Check this before comparing officer ids, because in another district the caller's id could mean somebody else.
 func (c *Checker) BelongsTo(ctx context.Context, district string) (bool, error) {
 	p, err := c.post(ctx, district)
 	if err != nil {

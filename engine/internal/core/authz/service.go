@@ -12,7 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// checkService returns ErrDenied unless the caller's service may act for whom it names.
+// checkService validates a caller that is a service (an external program). A service either acts for an officer, or is
+// a worker that does its own automated tasks. checkService returns ErrDenied if the service is not allowed to act in
+// that way.
 func (c *Checker) checkService(ctx context.Context) error {
 	who := c.Who
 	service := who.Service
@@ -23,28 +25,30 @@ func (c *Checker) checkService(ctx context.Context) error {
 		return c.checkServedOfficer(ctx)
 	}
 
-	// Without an officer, it is a worker for its own tasks.
+	// The service names no officer, so it is a worker.
 	switch {
 	case len(service.Tasks) == 0:
 		return errs.New(errs.ErrDenied, "this service has not been given any tasks").
 			WithHint("specify the person for whom the service acts")
 	case !c.AdmitsOutsiders || c.IsRewound():
-		// Only some methods admit a service without an officer, and none does so for a query about the past. A worker
-		// may read personal values while a case waits at its task, and could get that right back by naming such a time.
+		// Only some API methods accept a worker, and never for a query about the past. A worker may read personal data
+		// while a case waits for its task, and could regain that access by asking about an earlier time.
 		return errs.New(errs.ErrDenied, "a service may do this only on behalf of an officer")
 	}
 	return nil
 }
 
-// checkServedOfficer refuses a service that acts for somebody who works on no cases. Unless the service has ForHeads,
-// it also refuses one that acts for a head or a head's substitute.
+// checkServedOfficer checks that the calling service (an external program) may act for the officer that it names. It
+// returns ErrDenied if that officer does not work on cases. If the officer heads a unit or is substituting for a head,
+// the service also needs the ForHeads permission.
 func (c *Checker) checkServedOfficer(ctx context.Context) error {
 	who := c.Who
 	post, err := c.post(ctx, who.District)
 	if err != nil {
 		return err
 	}
-	// This refuses an unknown id, and also a mere auditor or administrator, whose roles a service never gets.
+	// Reject an unknown id, and also somebody who is only an auditor or administrator, because a service never gets
+	// those permissions.
 	if !post.IsOfficer && !post.IsHead {
 		return errs.New(errs.ErrDenied, "no officer with that id works on cases here").
 			WithHint("use the officer's id from the district's configuration")
@@ -53,8 +57,8 @@ func (c *Checker) checkServedOfficer(ctx context.Context) error {
 		return nil
 	}
 
-	// Only the service's word says who acts, with no second factor. So acting with a head's powers, which a substitute
-	// has too, takes a grant that only the operator gives.
+	// The engine cannot verify that the officer is really behind the call. A service may therefore use a head's powers
+	// only if the server's operator has allowed it. A head's substitute has the same powers.
 	now, err := c.Now(ctx)
 	if err != nil {
 		return err
@@ -67,7 +71,9 @@ func (c *Checker) checkServedOfficer(ctx context.Context) error {
 	return nil
 }
 
-// servicePost returns the post of a caller who is a service. It has one only in the logs of its own district.
+// servicePost returns the jobs, and thus the permissions, that the caller has in a district when the caller is a
+// service (an external program). A service has permissions only in its own district, and in the districts that were
+// merged into it.
 func (c *Checker) servicePost(ctx context.Context, district string) (post, error) {
 	who := c.Who
 	home, org, err := c.Today.Districts.LineageOf(ctx, who.District)
@@ -75,22 +81,23 @@ func (c *Checker) servicePost(ctx context.Context, district string) (post, error
 		return post{}, err
 	}
 
-	// Once another district continues its own, a service has no rights: nobody authorised it
-	// to act for that district's officers.
+	// A service loses its permissions when its district is merged into another, because nobody authorised it to act for
+	// the new district's officers.
 	if home != who.District {
 		return post{}, nil
 	}
-	// Unlike an officer, a service is never a delegate in another lineage.
+	// Unlike an officer, a service never has permissions in an unrelated district.
 	if district != home && !slices.Contains(org.Continues(), district) {
 		return post{}, nil
 	}
 
-	// A service without an officer gets an officer's reach. isOpen limits its operations, and isServed its cases.
+	// Treat a service that acts for no officer as an ordinary officer, with two limits. The isOpen function restricts
+	// its operations, and [Checker.isServed] restricts the cases that it sees.
 	if who.IsOutsider() {
 		return post{Post: districts.Post{Organisation: org, IsOfficer: true}, isOpen: isOpenToWorkers}, nil
 	}
 
-	// A service never audits or administers, whoever its officer is, so those roles are left out.
+	// Leave out the jobs of auditor and administrator, which a service never has, even if its officer does.
 	full, err := c.Today.Districts.PostOf(ctx, home, who.Officer, district)
 	if err != nil {
 		return post{}, err
@@ -104,7 +111,8 @@ func (c *Checker) servicePost(ctx context.Context, district string) (post, error
 	return post{Post: working, isOpen: auth.IsOpenToServices}, nil
 }
 
-// isOpenToWorkers reports whether a service that acts for nobody can have the right to an operation.
+// isOpenToWorkers reports whether op is available to a worker, an external program that does automated tasks and acts
+// for no officer.
 func isOpenToWorkers(op auth.Operation) bool {
 	switch op {
 	case auth.OpProcedureShow, auth.OpCaseList, auth.OpCaseShow, auth.OpCasePersonal, auth.OpCaseDo:
@@ -114,8 +122,9 @@ func isOpenToWorkers(op auth.Operation) bool {
 	}
 }
 
-// CheckOpening returns ErrDenied if the caller, or the applicant's service, is a service that may not open a case of a
-// procedure.
+// CheckOpening returns ErrDenied if a service (an external program) is opening a case of a procedure that the service
+// may not handle. The service can be the caller itself, or the portal through which an applicant applies. The name and
+// isConfidential parameters describe the procedure.
 func (c *Checker) CheckOpening(name string, isConfidential bool) error {
 	isClosedToCaller := c.Who.Service != nil && !c.Who.Covers(name, isConfidential)
 	isClosedToApplicant := c.Applicant.Service != nil && !c.Applicant.Service.Offers(name, isConfidential)
@@ -125,23 +134,27 @@ func (c *Checker) CheckOpening(name string, isConfidential bool) error {
 	return nil
 }
 
-// isServed reports whether a case exists for the caller, who is a service.
+// isServed reports whether the caller, which must be a service (an external program), may see a case. A service sees
+// only the non-confidential cases of the procedures that it was granted. If it acts for no officer, the case must also
+// have reached one of the service's automated tasks.
 func (c *Checker) isServed(ctx context.Context, m *procedure.Machine, file *casefile.Case) (bool, error) {
 	who := c.Who
 	switch {
 	case !who.Covers(m.Name, m.Confidential):
 		return false, nil
-	case !who.IsOutsider(): // it acts for an officer
+	case !who.IsOutsider(): // the service acts for an officer
 		return true, nil
 	case who.HasTask(file.Task(m)):
 		return true, nil
 	default:
-		// A worker must still learn that its move has landed, or has come too late.
+		// The case stays visible afterwards, so that the service can learn whether its transition succeeded or came too
+		// late.
 		return c.hasBeenAtOwnTask(ctx, m, file)
 	}
 }
 
-// hasBeenAtOwnTask reports whether a case has been in a state whose task, according to m, the caller's service does.
+// hasBeenAtOwnTask reports whether a case has ever been in a state whose automated task belongs to the calling program.
+// It reads the case's whole journal.
 func (c *Checker) hasBeenAtOwnTask(ctx context.Context, m *procedure.Machine, file *casefile.Case) (bool, error) {
 	var visited []string
 	for entry, err := range c.Journal(ctx, record.CaseKey(file.District, file.ID), 0) {
@@ -149,7 +162,7 @@ func (c *Checker) hasBeenAtOwnTask(ctx context.Context, m *procedure.Machine, fi
 			return false, err
 		}
 
-		// A migration may rename states, and m knows only the names of the case's present version.
+		// A migration may rename states, and m has only the names of the case's current version.
 		if entry.Migration != nil {
 			for i, name := range visited {
 				visited[i] = entry.Migration.States.Rename(name)
@@ -159,7 +172,7 @@ func (c *Checker) hasBeenAtOwnTask(ctx context.Context, m *procedure.Machine, fi
 	}
 
 	return slices.ContainsFunc(visited, func(name string) bool {
-		state := m.State(name) // nil if the present version has no such state
+		state := m.State(name) // nil if the current version has no such state
 		return state != nil && c.Who.HasTask(state.Task)
 	}), nil
 }

@@ -14,9 +14,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// AddParts adds the current, open descendants of a case that need something from the applicant, without their
-// personal values. It leaves out requests to other offices and, unless the case is confidential too, a confidential
-// descendant, each with the cases below it.
+// AddParts fills in root.Parts with the open child cases, at any depth, that need something from the applicant. It does
+// not load their personal data.
+//
+// It skips the children that the applicant may not know of, together with their descendants. These are requests between
+// offices, and confidential children of a case that is not confidential.
 func (r *Reader) AddParts(ctx context.Context, root *presenter.Case) error {
 	if root.File.Ended() {
 		return nil
@@ -31,11 +33,13 @@ func (r *Reader) AddParts(ctx context.Context, root *presenter.Case) error {
 	return nil
 }
 
-// addPartsFrom is AddParts for one child of parent and its descendants. via is the child of root that leads to it.
+// addPartsFrom searches a child case and its descendants for cases that need something from the applicant, and appends
+// them to root.Parts. The via parameter is the id of the direct child of root under which the search began. It is
+// recorded in each part.
 func (r *Reader) addPartsFrom(
 	ctx context.Context, root *presenter.Case, parent *casefile.Case, child *casefile.Child, via string,
 ) error {
-	// A child that has ended, or was dropped, withdrawn or replaced by a later one, asks nothing more of the applicant.
+	// A child needs nothing more from the applicant once it has ended, or has been dropped, withdrawn or replaced.
 	if !child.Open() || !parent.IsCurrent(child) {
 		return nil
 	}
@@ -43,12 +47,12 @@ func (r *Reader) addPartsFrom(
 	if err != nil {
 		return err
 	}
-	// A child is tested for its end again, because the parent's journal may not have recorded that yet.
+	// Check again whether the child has ended, because the parent's journal may not have recorded that yet.
 	if !isShown || stored.Case.Ended() {
 		return nil
 	}
 
-	// NeedsApplicant needs the history, which is built only if the state of the case suggests that the answer is yes.
+	// NeedsApplicant requires the case's history, so try the cheap check first.
 	if presenter.MayNeedApplicant(stored.Case) {
 		part, err := r.Case(ctx, record.CaseKey(child.District, child.ID))
 		if err != nil {
@@ -67,22 +71,25 @@ func (r *Reader) addPartsFrom(
 	return nil
 }
 
-// loadDescendant reads a descendant of root, and reports whether the applicant of root may learn of it. If its district
-// does not answer or its journal is damaged, it marks root as incomplete instead of failing.
+// loadDescendant loads one child case, at any depth below root, for display to the applicant. The isShown result is
+// false if the child cannot be loaded, or if the applicant may not know of it.
+//
+// An unreachable district or a corrupt journal is not an error. loadDescendant sets root.HasUnreadParts instead.
 func (r *Reader) loadDescendant(
 	ctx context.Context, root *presenter.Case, child *casefile.Child,
 ) (stored txn.StoredCase, isShown bool, err error) {
-	if _, request := procedure.SplitRequest(child.Procedure); request != "" { // it is a matter between offices
+	// A request between offices does not involve the applicant.
+	if _, request := procedure.SplitRequest(child.Procedure); request != "" {
 		return stored, false, nil
 	}
-	// The root's own district has just been read, so it is not asked.
+	// The root's own district has just been read, so it is known to be reachable.
 	if child.District != root.File.District && !r.Answers(ctx, child.District) {
 		root.HasUnreadParts = true
 		return stored, false, nil
 	}
 
 	stored, err = r.LoadCase(ctx, record.CaseKey(child.District, child.ID))
-	if errors.Is(err, errs.ErrNotFound) { // it has not been opened yet, or is kept in another database
+	if errors.Is(err, errs.ErrNotFound) { // the child is not opened yet, or is stored in another database
 		return stored, false, nil
 	}
 	if errors.Is(err, errs.ErrCorrupt) {
@@ -93,30 +100,34 @@ func (r *Reader) loadDescendant(
 		return stored, false, err
 	}
 
-	// Whoever may see an ordinary case must not learn from its parts what a confidential one needs.
+	// Access to an ordinary case must not reveal anything about its confidential children.
 	isHiddenFromRoot := stored.Machine.Confidential && !root.Machine.Confidential
 	return stored, !isHiddenFromRoot, nil
 }
 
-// Descendant is a child of a case, or a case below such a child. It has its history.
+// Descendant is a child case at any depth below another case. Its History is loaded.
 type Descendant struct {
 	*presenter.Case
-	// IsCurrent is false if it, or a case above it, was dropped or replaced by a later one.
+	// IsCurrent is false if this child, or one of its ancestors, was dropped, withdrawn or replaced by a later child.
 	IsCurrent bool
 }
 
-// GivesResult reports whether the descendant has a result for the applicant, who gets it once the whole case is ready.
-// The result of one in which the applicant has no move is for its parent's office.
+// GivesResult reports whether the child case has produced a result for the applicant, such as a certificate. The
+// applicant gets it when the whole application is ready.
+//
+// A child that was dropped, withdrawn or replaced gives no result. Nor does a child in which the applicant takes no
+// part, because its result is meant only for the office that handles the parent.
 func (d Descendant) GivesResult() bool {
 	return d.IsCurrent && d.HasTransitionForApplicant() && d.HasResult()
 }
 
-// Descendants reads the descendants of a case that its applicant may learn of, without their personal values. Unlike
-// [Reader.AddParts], it includes those that have ended or are not current. It leaves out requests to other offices,
-// confidential descendants of an ordinary case, and those that are missing, damaged or in a district that does not
-// answer, each with the cases below it.
+// Descendants loads the child cases of root, at any depth, that root's applicant may know of. It includes children that
+// have ended or been replaced, and does not load personal data.
+//
+// It omits requests between offices, confidential children of a case that is not confidential, and children that cannot
+// be read. The descendants of an omitted child are omitted too.
 func (r *Reader) Descendants(ctx context.Context, root *presenter.Case) ([]Descendant, error) {
-	// The loop appends the children of each case that it visits, and so visits those too.
+	// Search breadth first, using all as the queue.
 	all := []Descendant{{Case: root, IsCurrent: true}}
 	for i := 0; i < len(all); i++ {
 		parent := all[i]
@@ -141,8 +152,11 @@ func (r *Reader) Descendants(ctx context.Context, root *presenter.Case) ([]Desce
 	return all[1:], nil
 }
 
-// RootOf returns the case whose receipt the applicant of a case holds: its topmost ancestor, or the case itself if it
-// has none. The way up ends at a confidential case whose parent is not, because that parent's look-up does not show it.
+// RootOf returns the case whose number is on the applicant's receipt. That is the topmost ancestor of the given case,
+// or the case itself if it has no parent.
+//
+// There is one exception. The receipt for an ordinary case gives no access to a confidential child, so RootOf stops at
+// a confidential case whose parent is not confidential.
 func (r *Reader) RootOf(ctx context.Context, key store.Key) (store.Key, error) {
 	stored, err := r.LoadCase(ctx, key)
 	if err != nil {
@@ -153,7 +167,8 @@ func (r *Reader) RootOf(ctx context.Context, key store.Key) (store.Key, error) {
 	}
 
 	parentKey := record.CaseKey(stored.Case.Parent.District, stored.Case.Parent.Case)
-	// Answers remembers an unreachable district for the rest of the request, and the error names that district.
+	// Answers reports whether the parent's district is reachable. It remembers a failure, so that the rest of the API
+	// call does not try that district again.
 	if parentKey.District != key.District && !r.Answers(ctx, parentKey.District) {
 		return store.Key{}, errmap.MissingError([]string{parentKey.District})
 	}

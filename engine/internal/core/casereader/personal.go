@@ -14,8 +14,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// AddPrivate adds the personal values and reasons of a case, if the caller may read them and the store is no audit
-// copy. If there are any, it notes that in Config.AccessLog, if set. It adds the case's procedure for every caller.
+// AddPrivate loads a case's personal data into c.Private and sets c.IsReadable. If the caller may not read the data, or
+// the database is an auditor's copy without personal data, it skips this without an error. It always loads the
+// procedure's definition, as [Reader.AddProcedure] does.
+//
+// A read of personal data is recorded in Config.AccessLog, if that is set.
 func (r *Reader) AddPrivate(ctx context.Context, c *presenter.Case) error {
 	if err := r.AddProcedure(ctx, c); err != nil {
 		return err
@@ -33,24 +36,26 @@ func (r *Reader) AddPrivate(ctx context.Context, c *presenter.Case) error {
 	if err != nil {
 		return err
 	}
-	if backup.ForAudit { // an audit copy contains no personal values
+	if backup.ForAudit { // a copy made for auditors contains no personal data
 		return nil
 	}
 
 	key := record.CaseKey(c.File.District, c.File.ID)
 	c.Private, err = store.PrivateOf(ctx, r.Store, key.District, key.Case)
 	c.IsReadable = err == nil
-	// An opinion may have no values of its own, but its reader also gets the question, which the asking case keeps.
+	// Log the read of an opinion (a child case that asks another office for its view) even if it has no data of its
+	// own. Its reader also sees the question, which is stored in the parent.
 	if len(c.Private) > 0 || (c.IsReadable && c.Machine.IsOpinion()) {
 		r.logPersonalRead(ctx, key.District, c.File.ID, access)
 	}
 	return errmap.Wrap(err)
 }
 
-// LoadPrivate reads the private values of those of some cases that the caller may read, with one read for each
-// district. A query keeps the values that it has read lately, so that [Reader.AddPrivate] need not read them again.
-// Any other call keeps none, so there LoadPrivate does nothing. It gives the caller no value, and so writes nothing to
-// the access log. The cases must be distinct.
+// LoadPrivate prefetches the personal data of a page of distinct cases, with one read per district, so that later calls
+// of [Reader.AddPrivate] hit the cache. It skips the cases whose data the caller may not read. Only read-only queries
+// have this cache, so in other calls LoadPrivate does nothing.
+//
+// It reveals no data, and therefore writes nothing to the access log.
 func (r *Reader) LoadPrivate(ctx context.Context, page []*presenter.Case) error {
 	if !r.IsQuery() {
 		return nil
@@ -76,7 +81,8 @@ func (r *Reader) LoadPrivate(ctx context.Context, page []*presenter.Case) error 
 	return nil
 }
 
-// AddPrivateToEach is [Reader.AddPrivate] for a page of distinct cases. In a query it makes one read for each district.
+// AddPrivateToEach loads the personal data of a page of distinct cases, as [Reader.AddPrivate] does for one case. In a
+// read-only query it batches the reads, making one per district.
 func (r *Reader) AddPrivateToEach(ctx context.Context, page []*presenter.Case) error {
 	if err := r.LoadPrivate(ctx, page); err != nil {
 		return err
@@ -89,8 +95,9 @@ func (r *Reader) AddPrivateToEach(ctx context.Context, page []*presenter.Case) e
 	return nil
 }
 
-// RequirePrivate is AddPrivate for a response that is useless without the personal values. It returns ErrDenied if the
-// caller may not read them, and ErrNotFound if the store is an audit copy.
+// RequirePrivate loads a case's personal data, like [Reader.AddPrivate], but fails if the data is unavailable. It
+// returns ErrDenied if the caller may not read the data, and ErrNotFound if the database is an auditor's copy, which
+// has no personal data.
 func (r *Reader) RequirePrivate(ctx context.Context, c *presenter.Case) error {
 	if err := r.AddPrivate(ctx, c); err != nil {
 		return err
@@ -99,7 +106,7 @@ func (r *Reader) RequirePrivate(ctx context.Context, c *presenter.Case) error {
 		return nil
 	}
 
-	// AddPrivate does not say which of its two reasons applied.
+	// AddPrivate does not say why it loaded nothing, so check the permission again.
 	mayRead, err := r.rights.MayRead(ctx, c.Machine, c.File)
 	if err != nil {
 		return err
@@ -111,8 +118,8 @@ func (r *Reader) RequirePrivate(ctx context.Context, c *presenter.Case) error {
 	return errs.New(errs.ErrNotFound, "this is an audit copy, which contains no personal values or documents")
 }
 
-// logPersonalRead logs that the caller is given the personal values of a case. A read with LeaderAccess rests on rank
-// alone, and is marked.
+// logPersonalRead records in Config.AccessLog, if that is set, that the caller was given the personal data of a case.
+// It adds leader=true if the caller has access only as the head of a higher unit.
 func (r *Reader) logPersonalRead(ctx context.Context, district, id string, access decider.Access) {
 	if r.Config.AccessLog == nil {
 		return
@@ -123,7 +130,7 @@ func (r *Reader) logPersonalRead(ctx context.Context, district, id string, acces
 	if r.IsOperator {
 		who = "operator"
 	}
-	if r.Applicant.IsSet() { // the operator only acts for them, and who they are is personal
+	if r.Applicant.IsSet() { // log the applicant instead of the operator, but not by name, which is personal data
 		who = journal.Applicant
 		channel = r.Applicant.Channel()
 	}

@@ -11,8 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// AddProcedure adds the definition of a case's procedure, its former versions, its labels and those of its children. It
-// does nothing if the case has a definition already.
+// AddProcedure loads the details of a case's procedure that are needed to display the case. It sets the definition, any
+// versions from which the case has migrated, and the labels (display titles) for the case and its child cases. It does
+// nothing if c.Definition is already set.
 func (r *Reader) AddProcedure(ctx context.Context, c *presenter.Case) error {
 	if c.Definition != nil {
 		return nil
@@ -26,23 +27,24 @@ func (r *Reader) AddProcedure(ctx context.Context, c *presenter.Case) error {
 	c.Labels = r.LabelsOf(c.Machine)
 	c.ChildLabels = map[string]*presenter.Labels{}
 
-	// Entries from before a migration may name what only a former version declares.
+	// Entries from before a migration may use names that only an earlier version declares.
 	c.Former, err = r.formerVersions(ctx, c)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	for _, former := range slices.Backward(c.Former) { // latest first, because Or keeps a label that it has already
+	for _, former := range slices.Backward(c.Former) { // newest first, because Or keeps the labels that it already has
 		c.Labels = c.Labels.Or(r.LabelsOf(former))
 	}
 
 	return r.addChildLabels(ctx, c)
 }
 
-// addChildLabels adds the labels of the procedures of a case's children.
+// addChildLabels fills in c.ChildLabels with the display titles for the procedure of each of c's child cases.
 func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
 	for i := range c.File.Children {
 		name := c.File.Children[i].Procedure
-		// A request to another office has no published procedure of its own. It is declared in that of the case.
+		// A request to another office has no published procedure of its own. It is declared inside the parent's
+		// procedure.
 		if labels := r.requestLabels(c, name); labels != nil {
 			c.ChildLabels[name] = labels
 			continue
@@ -59,8 +61,9 @@ func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
 	return nil
 }
 
-// writtenLabels returns the labels of all versions of a child's procedure, where a later version takes precedence,
-// because the parent does not record which one the child has. It returns nil for an unpublished procedure.
+// writtenLabels returns the display titles that the named procedure declares, or nil if it is not published. It is used
+// to show a child case within its parent. The parent does not record which version the child uses, so the titles of all
+// published versions are merged. The newest version takes precedence.
 func (r *Reader) writtenLabels(ctx context.Context, name string) (*presenter.Labels, error) {
 	labels := r.latestLabels[name]
 	if labels != nil {
@@ -68,7 +71,7 @@ func (r *Reader) writtenLabels(ctx context.Context, name string) (*presenter.Lab
 	}
 
 	versions, err := r.Node.Machines.Versions(ctx, name)
-	if len(versions) == 0 { // otherwise the cached versions will do, even if the store has failed
+	if len(versions) == 0 { // ignore err if there are cached versions to use
 		return nil, err
 	}
 	for _, version := range versions {
@@ -83,8 +86,9 @@ func (r *Reader) writtenLabels(ctx context.Context, name string) (*presenter.Lab
 	return labels, nil
 }
 
-// requestLabels returns the labels of a request's procedure in the versions that a case has had, where a later
-// version takes precedence. It returns nil for a procedure that has a file of its own.
+// requestLabels returns the display titles for a request (a child case sent to another office) that is declared inside
+// c's own procedure. It merges the titles from all the procedure versions that c has used, and the latest takes
+// precedence. It returns nil if name is not such a request.
 func (r *Reader) requestLabels(c *presenter.Case, name string) *presenter.Labels {
 	_, requestName := procedure.SplitRequest(name)
 	versions := append(slices.Clip(c.Former), c.Machine)
@@ -104,7 +108,8 @@ func (r *Reader) requestLabels(c *presenter.Case, name string) *presenter.Labels
 	return labels
 }
 
-// formerVersions returns the versions that a case has migrated from, each with the texts that the case had then.
+// formerVersions returns the procedure versions that a case used before it was migrated to its current version, in the
+// order of use. A version's texts can be edited, so each is returned with the texts that the case had then.
 func (r *Reader) formerVersions(ctx context.Context, c *presenter.Case) (former []*procedure.Machine, err error) {
 	migrations := len(c.File.Former)
 	if migrations == 0 {
@@ -112,7 +117,7 @@ func (r *Reader) formerVersions(ctx context.Context, c *presenter.Case) (former 
 	}
 
 	entries := c.Entries
-	if entries == nil { // the case was described without its entries, as by DescribeFully
+	if entries == nil { // the journal is not loaded yet, as after DescribeFully
 		journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 		if err != nil {
 			return nil, err
@@ -120,7 +125,8 @@ func (r *Reader) formerVersions(ctx context.Context, c *presenter.Case) (former 
 		entries = journal.Entries
 	}
 
-	// The opening and each migration pin a version. Stop before the entry that pins c.Machine, which is no former one.
+	// The opening entry and each migration entry select a version. Stop before the last such entry, which selects the
+	// current version.
 	for i := 0; i < len(entries) && len(former) < migrations; i++ {
 		if entries[i].Pins() == "" {
 			continue

@@ -19,20 +19,21 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Reader reads cases for one call, as of its time and in its language.
+// Reader loads cases for one API call, as of the time that the client is viewing and in the client's language.
 type Reader struct {
 	*snapshot.Snapshot
 	rights *authz.Checker
-	// latestLabels has the results of writtenLabels, by name, because finding the versions reads the store.
+	// latestLabels caches the results of writtenLabels by procedure name, because listing the versions reads the store.
 	latestLabels map[string]*presenter.Labels
 }
 
-// New returns the reader of a call.
+// New returns a Reader for the API call that s belongs to.
 func New(s *snapshot.Snapshot, rights *authz.Checker) Reader {
 	return Reader{Snapshot: s, rights: rights, latestLabels: map[string]*presenter.Labels{}}
 }
 
-// Case reads a case with its journal.
+// Case loads a case with its journal and history, but without its personal data. It does not check that the caller may
+// see the case.
 func (r *Reader) Case(ctx context.Context, key store.Key) (*presenter.Case, error) {
 	stored, err := r.LoadCase(ctx, key)
 	if err != nil {
@@ -46,12 +47,14 @@ func (r *Reader) Case(ctx context.Context, key store.Key) (*presenter.Case, erro
 	return c, r.AddJournal(ctx, c)
 }
 
-// Cases is [Reader.Case] for a page of distinct cases, which a query loads together.
+// Cases loads a page of distinct cases with their journals, in the given order. It is like calling [Reader.Case] for
+// each key, but in a query it batches the reads.
 func (r *Reader) Cases(ctx context.Context, page []store.Key) ([]*presenter.Case, error) {
 	if err := r.ProjectCases(ctx, page...); err != nil {
 		return nil, err
 	}
-	// Projecting skips the cases that are up to date already, which the query may no longer keep.
+	// Prefetch the cases. ProjectCases has not read those that were already up to date, and they may no longer be in
+	// the query's cache.
 	if err := r.LoadWithRelatives(ctx, page); err != nil {
 		return nil, err
 	}
@@ -67,13 +70,15 @@ func (r *Reader) Cases(ctx context.Context, page []store.Key) ([]*presenter.Case
 	return cases, nil
 }
 
-// CasesForBreakdowns is [Reader.Cases] for a caller who needs only the accounts. It leaves out whether a voided case has
-// been replaced, which would take a read for each such case.
+// CasesForBreakdowns loads a page of distinct cases with enough history to compute their time breakdowns (who used how
+// much time). Unlike [Reader.Cases], it does not set Replacement, because finding out whether a voided case was
+// replaced takes an extra read for each such case.
 func (r *Reader) CasesForBreakdowns(ctx context.Context, page []store.Key) ([]*presenter.Case, error) {
 	if err := r.ProjectCases(ctx, page...); err != nil {
 		return nil, err
 	}
-	// Projecting skips the cases that are up to date already, which the query may no longer keep.
+	// Prefetch the cases. ProjectCases has not read those that were already up to date, and they may no longer be in
+	// the query's cache.
 	if err := r.LoadWithRelatives(ctx, page); err != nil {
 		return nil, err
 	}
@@ -101,7 +106,8 @@ func (r *Reader) CasesForBreakdowns(ctx context.Context, page []store.Key) ([]*p
 	return cases, nil
 }
 
-// Describe prepares a case for its summary.
+// Describe combines a stored case with its district's configuration and display names. The result is enough to show the
+// case in a list, but has no journal or personal data.
 func (r *Reader) Describe(ctx context.Context, stored txn.StoredCase) (*presenter.Case, error) {
 	district, err := r.DistrictOfCase(ctx, stored.Case)
 	described := &presenter.Case{
@@ -116,7 +122,8 @@ func (r *Reader) Describe(ctx context.Context, stored txn.StoredCase) (*presente
 	return described, err
 }
 
-// DescribeFully is Describe with what entries, forms and values need of the procedure.
+// DescribeFully is like [Reader.Describe], but also loads the procedure's definition and labels. These are needed to
+// display the case's entries, forms and field values.
 func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*presenter.Case, error) {
 	c, err := r.Describe(ctx, stored)
 	if err != nil {
@@ -125,8 +132,11 @@ func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*pre
 	return c, r.AddProcedure(ctx, c)
 }
 
-// addEntries adds the entries of a case, redacted for a receiving desk, and its procedure. It also sets c.File to the
-// state after those entries, which outside a query may be newer than the one that the case had.
+// addEntries loads a case's journal into c.Entries, along with the details of its procedure. It redacts references to
+// other cases that the caller must not see; see hideOriginals.
+//
+// It also updates c.File to match the entries. Unless the call is a read-only query, the case may have changed since it
+// was first read.
 func (r *Reader) addEntries(ctx context.Context, c *presenter.Case) (err error) {
 	journal, err := r.Node.Cases.ReadJournal(ctx, record.CaseKey(c.File.District, c.File.ID))
 	if err != nil {
@@ -141,7 +151,7 @@ func (r *Reader) addEntries(ctx context.Context, c *presenter.Case) (err error) 
 		return err
 	}
 
-	// If the case has migrated since it was read, its machine and definition are out of date.
+	// If the case was migrated after it was first read, reload its procedure version.
 	if len(c.File.Former) != migrationsBefore {
 		c.Definition = nil
 		c.Machine, err = r.Node.Machines.Of(ctx, c.File)
@@ -153,8 +163,9 @@ func (r *Reader) addEntries(ctx context.Context, c *presenter.Case) (err error) 
 	return r.AddProcedure(ctx, c)
 }
 
-// hideOriginals removes, for a receiving desk, the numbers of the cases that a journal names as the originals of a
-// duplicate. The desk must not learn of the district's other cases.
+// hideOriginals redacts the numbers of other cases from c.Entries, if the caller works at another district's front
+// desk. Such a caller may know only of the cases that their desk received. An entry that marks the case as a duplicate
+// would otherwise reveal the number of the original.
 func (r *Reader) hideOriginals(ctx context.Context, c *presenter.Case) error {
 	isOnlyDesk, err := r.rights.IsOnlyDeskIn(ctx, c.File.District)
 	if err != nil {
@@ -164,7 +175,7 @@ func (r *Reader) hideOriginals(ctx context.Context, c *presenter.Case) error {
 		return nil
 	}
 
-	// Caches share the entries and their corrections, so only copies are changed.
+	// The entries and their corrections are shared with caches, so modify only copies.
 	c.Entries = slices.Clone(c.Entries)
 	for i := range c.Entries {
 		if correction := c.Entries[i].Correction; correction != nil && correction.DuplicateOf != "" {
@@ -176,25 +187,31 @@ func (r *Reader) hideOriginals(ctx context.Context, c *presenter.Case) error {
 	return nil
 }
 
-// AddJournal is addEntries with the history of the case, and those of its requests and of a case that it replaces.
+// AddJournal loads a case's journal into c.Entries, and builds c.History from it. It also loads the related histories
+// on which the case's figures depend. These belong to its requests to other offices, and to any voided (cancelled) case
+// that it replaces.
+//
+// If the case is itself voided, AddJournal records in c.Replacement whether another case has replaced it.
 func (r *Reader) AddJournal(ctx context.Context, c *presenter.Case) (err error) {
 	if err := r.addHistory(ctx, c); err != nil {
 		return err
 	}
 
 	c.Replacement, err = r.Node.Cases.ReplacementOf(ctx, c.ConfigLog, c.File)
-	if err != nil && !errors.Is(err, store.ErrCorrupt) { // a damaged follower replaces nothing
+	if err != nil && !errors.Is(err, store.ErrCorrupt) { // a corrupt case does not count as a replacement
 		return errmap.Wrap(err)
 	}
 	return r.Link(ctx, c.History)
 }
 
-// Link gives a page of histories those of their requests and of the cases that they replace.
+// Link attaches to each history the histories of its related cases: its requests to other offices, and any voided case
+// that it replaces. Due dates and time breakdowns depend on those cases.
 func (r *Reader) Link(ctx context.Context, page ...*history.History) error {
 	return errmap.Wrap(r.Node.Cases.Link(ctx, page...))
 }
 
-// addHistory adds the entries of a case, and its history without any relatives.
+// addHistory loads a case's journal and builds c.History from it. Unlike [Reader.AddJournal], it does not load the
+// histories of related cases.
 func (r *Reader) addHistory(ctx context.Context, c *presenter.Case) (err error) {
 	if err := r.addEntries(ctx, c); err != nil {
 		return err
@@ -205,8 +222,11 @@ func (r *Reader) addHistory(ctx context.Context, c *presenter.Case) (err error) 
 	return errmap.Wrap(err)
 }
 
-// AddOthers adds to a case with its history the other districts that its account names. One that does not answer is
-// recorded as missing.
+// AddOthers loads into c.Others the other districts that spent time on the case, so that a response can name their
+// units. Another district takes part if its front desk received the case, or if it was sent a request, such as for an
+// opinion.
+//
+// An unreachable district is skipped and recorded as missing. c.History must be loaded.
 func (r *Reader) AddOthers(ctx context.Context, c *presenter.Case) error {
 	c.Others = map[string]*presenter.District{}
 	if takenInBy, _ := c.File.TakenInBy(); c.Receiver != nil {
@@ -215,7 +235,9 @@ func (r *Reader) AddOthers(ctx context.Context, c *presenter.Case) error {
 	return r.addAskedDistricts(ctx, c, c.Breakdown().Requests)
 }
 
-// addAskedDistricts adds the other districts to which some requests went, and those that were asked in turn.
+// addAskedDistricts adds to c.Others each other district that was sent one of the given requests. A request is a child
+// case that asks another office for something, such as an opinion. A request can send requests of its own, which are
+// included too.
 func (r *Reader) addAskedDistricts(ctx context.Context, c *presenter.Case, requests []*attribution.Request) (err error) {
 	for _, request := range requests {
 		if !r.Answers(ctx, request.District) || request.Breakdown == nil {
@@ -235,8 +257,9 @@ func (r *Reader) addAskedDistricts(ctx context.Context, c *presenter.Case, reque
 	return nil
 }
 
-// AsOf returns the time and the log positions that a response about a district reflects, or about all districts for "".
-// It gives positions only for the logs that the caller may see.
+// AsOf returns the metadata that says how current and complete a response is. It gives the response's time, and lists
+// the districts and cases that could not be read. For each district that the caller may see, it also gives the position
+// (number) of the last entry in that district's log. An empty district means all districts.
 func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 	backup, err := r.BackupInfo(ctx)
 	if err != nil {
@@ -254,7 +277,7 @@ func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 	} else {
 		logs, err = r.Store.Districts(ctx, district)
 	}
-	doc.Missing = r.MissingDistricts() // after VisibleLogs, which may find more
+	doc.Missing = r.MissingDistricts() // after VisibleLogs, which may find more unreachable districts
 	if err != nil {
 		return doc, errmap.Wrap(err)
 	}
@@ -269,17 +292,18 @@ func (r *Reader) AsOf(ctx context.Context, district string) (view.AsOf, error) {
 		}
 
 		doc.Positions[log.Name] = log.Log
-		// A response shows its times in one zone, so one about several districts uses that of the first.
+		// A response shows all times in one zone, so use the zone of the first district.
 		if isFirst := len(doc.Positions) == 1; isFirst {
-			doc.Zone, _ = r.Zone(ctx, log.Name) // a district that does not answer must not hide the others
+			doc.Zone, _ = r.Zone(ctx, log.Name) // an unreachable district must not fail the whole response
 		}
 	}
-	// A receiving desk sees no log, but the times of its case. As above, a missing zone does not fail the response.
+	// The caller may work at another district's front desk, and so have been skipped above. They still need the zone to
+	// show the times of a case that they received. As above, ignore a failure.
 	if len(doc.Positions) == 0 && district != "" && r.AdmitsDesks {
 		doc.Zone, _ = r.Zone(ctx, district)
 	}
 
-	// Cases that are damaged, or could not be brought up to the time of the query, do not fail the response.
+	// Report the cases that are corrupt or could not be brought up to date, without failing the response.
 	var damage error
 	doc.Damaged, damage = r.DamagedCases()
 	doc.Unsettled = errors.Join(r.ProjectionError(), damage)

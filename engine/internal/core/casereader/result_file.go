@@ -6,15 +6,16 @@ import (
 	"github.com/motcua/motcua/engine/internal/presenter"
 )
 
-// AddResultFiles sets DescendantHasResultFile in those of some distinct cases whose Message depends on it. The cases
-// need their histories and their private values. Nothing is read for a case unless it is decided, and is wanted online
-// but has no file of its own.
+// AddResultFiles checks whether applicants can download a result, such as a certificate, from a child case. The status
+// message can then say that the result is online. The roots parameter lists the applicants' top-level cases.
+// AddResultFiles sets DescendantHasResultFile in each root whose descendants have such a file.
+//
+// A root is checked only if it is decided, its applicant wants the result online, and it has no result file of its own.
+// The roots must be distinct, and must have their histories and personal data loaded.
 func (r *Reader) AddResultFiles(ctx context.Context, roots ...*presenter.Case) error {
 	var givers []*presenter.Case
 	rootOf := map[*presenter.Case]*presenter.Case{}
 	for _, root := range roots {
-		// The message says that the result is online if the applicant wants that, and the case or a descendant has a
-		// file of it. So the descendants matter only once there is a decision, and if the case itself has no file.
 		isDecided := !root.History.Decided().IsZero()
 		if !isDecided || !root.WantsResultOnline() || root.HasResultFile() {
 			continue
@@ -32,7 +33,7 @@ func (r *Reader) AddResultFiles(ctx context.Context, roots ...*presenter.Case) e
 		}
 	}
 
-	// The lists of files are private values.
+	// Load the personal data of the children that give a result, because a case's list of files is stored there.
 	if err := r.AddPrivateToEach(ctx, givers); err != nil {
 		return err
 	}

@@ -16,28 +16,28 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Activity selects the cases that [Lister.EachActive] visits.
+// Activity specifies the cases that [Lister.EachActive] visits for a report on a period.
 type Activity struct {
-	// First and Last are the first and the last day of the period.
+	// First and Last are the first and the last day of the period, both inclusive.
 	First, Last calendar.Date
-	// Procedure is the name of the only procedure to visit, or "" for all.
+	// Procedure restricts the cases to one procedure. If it is empty, all procedures are included.
 	Procedure string
-	// WithConfidential adds those confidential cases that are not hidden from the caller.
+	// WithConfidential includes the confidential cases that the caller may see.
 	WithConfidential bool
-	// WithUncounted adds the voided cases that count in no figure.
+	// WithUncounted includes all voided cases (those entered by mistake). Without it, a voided case is included only if
+	// statistics count it.
 	WithUncounted bool
 }
 
-// EachActive visits the cases of a district's lineage that are open at the time of the query, and those that were
-// received by the end of a period and have changed since it began, as far as they pass the other filters of the
-// activity. A result, an ending and a missed due date each add an entry, so this covers the cases that count in the
-// period. [presenter.Case.CountsOn] tells which do.
+// EachActive calls visit once for each of a district's cases that may count in a report on a period. It includes the
+// cases of districts that were merged into this district. Check the caller's permission to see the report first.
 //
-// Each case has its history and its account, and is visited once. It leaves out the damaged cases, which the response
-// then reports. The caller must have checked the right to the figures.
+// The Activity gives the period and the filters. EachActive visits every open case that passes the filters. It visits
+// an ended case only if the case was received by the end of the period and has changed since its start. Not every
+// visited case counts in the period; use [presenter.Case.CountsOn] to tell.
 //
-// Summaries only select the cases. Their journals are read a page at a time, so the figures are exact even while the
-// summaries are behind.
+// Each case is loaded with its history, so statistics are exact even if the stored case summaries are stale. Corrupt
+// cases are skipped, and are reported in the response.
 func (l *Lister) EachActive(ctx context.Context, district string, of Activity, visit func(*presenter.Case)) error {
 	logs, err := l.Districts.Logs(ctx, district)
 	if err != nil {
@@ -59,9 +59,11 @@ func (l *Lister) EachActive(ctx context.Context, district string, of Activity, v
 	return nil
 }
 
-// activeIDs returns the sorted ids of the cases of a log that an activity may select.
+// activeIDs returns the sorted ids of the cases that may match an Activity, judging by the stored case summaries. The
+// log parameter is the id of the district to search. The result can include cases that do not match, so check each case
+// after loading it.
 func (l *Lister) activeIDs(ctx context.Context, log string, of Activity) ([]uuid.UUID, error) {
-	// This brings the cases up to the time of the query, before their summaries are read.
+	// Apply any timers that are due before reading the summaries.
 	if err := l.ProjectDistrict(ctx, log); err != nil {
 		return nil, err
 	}
@@ -70,13 +72,14 @@ func (l *Lister) activeIDs(ctx context.Context, log string, of Activity) ([]uuid
 		return nil, err
 	}
 
-	// The summaries of these cases are missing or behind, so they are read whatever those say.
+	// Include every case whose summary is missing or stale.
 	ids, err := l.Node.Summaries.Unsummarised(ctx, log)
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
 
-	// The second query includes open cases, so that it finds any of the period that ends while the first is read.
+	// Run two queries: one for open cases, and one for cases that changed since the period began. The second includes
+	// open cases too, so that a case is not missed if it ends while the queries run.
 	cal := described.Calendar()
 	open := store.SummaryQuery{Status: store.Open, Order: store.ByDue}
 	changed := store.SummaryQuery{
@@ -99,7 +102,8 @@ func (l *Lister) activeIDs(ctx context.Context, log string, of Activity) ([]uuid
 	return slices.Compact(ids), nil
 }
 
-// visitActive visits those of a page of cases that an activity selects.
+// visitActive loads a page of candidate cases for a report on a period. It calls visit for each case that the Activity
+// selects, with the case's history loaded.
 func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity, visit func(*presenter.Case)) error {
 	items, err := l.Load(ctx, page)
 	if err != nil {
@@ -118,11 +122,12 @@ func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity,
 	}
 
 	for _, c := range cases {
-		// A voided case can count only if it was already late, and then not if its replacement counts in its place.
-		// Looking for the replacement takes a read, so it is done only for a case that would count otherwise.
+		// A voided case (one entered by mistake) can still count in statistics if it was already late. It does not
+		// count if a replacement case counts in its place. Looking for a replacement costs a read, so do that only if
+		// the case would otherwise count.
 		if c.File.Voided && c.IsCounted() {
 			c.Replacement, err = l.Node.Cases.ReplacementOf(ctx, c.ConfigLog, c.File)
-			if err != nil && !errors.Is(err, store.ErrCorrupt) { // a damaged follower replaces nothing
+			if err != nil && !errors.Is(err, store.ErrCorrupt) { // a corrupt case does not count as a replacement
 				return errmap.Wrap(err)
 			}
 		}
@@ -133,7 +138,9 @@ func (l *Lister) visitActive(ctx context.Context, page []store.Key, of Activity,
 	return nil
 }
 
-// selects reports whether the activity selects a case.
+// selects reports whether a report on the period a.First to a.Last needs to examine a case. The case must pass the
+// filters on procedure and confidentiality. It must also be open, or have been received by the end of the period and
+// changed since its start.
 func (a Activity) selects(c *presenter.Case) bool {
 	if c.Machine.Confidential && !a.WithConfidential {
 		return false
@@ -147,8 +154,9 @@ func (a Activity) selects(c *presenter.Case) bool {
 	return wasActive || !c.File.Ended()
 }
 
-// OpenSince returns the earliest instant from which an open case of a district's lineage counts, or now if there is
-// none. It reads only the cases whose summaries are behind.
+// OpenSince returns the earliest time of receipt among a district's open cases, or now if it has no open cases. It
+// includes the cases of districts that were merged into this district. It uses the stored case summaries, and loads
+// only the cases whose summaries are stale.
 func (l *Lister) OpenSince(ctx context.Context, district string, now time.Time) (time.Time, error) {
 	logs, err := l.Districts.Logs(ctx, district)
 	if err != nil {
@@ -165,7 +173,8 @@ func (l *Lister) OpenSince(ctx context.Context, district string, now time.Time) 
 	return since, nil
 }
 
-// eachOpenReceipt visits the instant from which each open case of a log counts.
+// eachOpenReceipt calls visit with the time of receipt of each open case in one district, whose id is log. It takes the
+// time from the case's stored summary, or loads the case if the summary is stale.
 func (l *Lister) eachOpenReceipt(ctx context.Context, log string, visit func(time.Time)) error {
 	behind, err := l.Node.Summaries.Unsummarised(ctx, log)
 	if err != nil {

@@ -19,37 +19,39 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// builder builds a list by merging two sources: cases that were loaded up front, and
-// streams of summaries, which give the positions of all other cases. It loads those only
-// as far as the caller reads.
+// builder holds the state for running one list query. It merges two sorted sources: cases that were loaded up front,
+// and streams of case summaries (small rows that the store can filter and sort). A case from a stream is loaded only
+// when the list reaches it.
 type builder struct {
 	*Lister
-	query        *view.Query
-	addsTakenIn  bool           // also list what the district's desk took in for others, as its logbook does
-	received     view.TimeRange // the logbook's period, which must contain the receipt from which a case counts
-	after        *position      // the parsed Query.After, or nil for the first page
-	order        store.Order
-	descending   bool
-	logCount     int               // how many logs are merged
-	search       store.SearchTerms // the parsed Query.Text, or else one of Query.Values
-	office       string            // what precedes the day, if Query.Text is a number
-	successors   []store.Key       // the cases to which the case with that number was transferred
-	directBudget int               // how many more cases a text search may load without summaries
-	receivers    []string          // the logs of the lineage of ReportFilter.TakenInBy
-	passers      []string          // the lineage for which ReportFilter.PassedIn counts, or nil for the total
+	query       *view.Query
+	addsTakenIn bool           // also list the cases that the district's front desk received for other districts
+	received    view.TimeRange // if set, list only the cases that were received in this period
+	after       *position      // the parsed Query.After, or nil for the first page
+	order       store.Order
+	descending  bool
+	logCount    int               // the number of districts whose cases are merged
+	search      store.SearchTerms // the parsed Query.Text, or else one value from Query.Values
+	// office is set if Query.Text is a case number. It holds the normalised text before the date, such as "h2912".
+	office       string
+	successors   []store.Key // if Query.Text is a case number, the cases to which that case was transferred
+	directBudget int         // how many more matches a text search may load up front, before it uses streams
+	receivers    []string    // ReportFilter.TakenInBy, and the districts that were merged into it
+	passers      []string    // for ReportFilter.PassedIn, the districts that must be at fault, or nil for any
 	loaded       []Item
 	streams      []*summaryStream
-	worklist     *view.Worklist // if set, a work list fills it instead of adding streams
+	worklist     *view.Worklist // if not nil, an officer's work is collected here instead of in streams
 
-	// These are the parsed fields of the query.
+	// These are the parsed period filters of query.Report.
 	onTimeIn, missedIn, overrunIn, passedIn                 period
 	receivedIn, pendingAfter, measuredIn, workedIn, foundIn period
 }
 
-// page returns the cases of one page, and the cursor of the next or "".
+// page runs the query and returns one page of cases. The next result is the cursor for the following page, or "" if
+// this page is the last.
 func (b *builder) page(ctx context.Context, district string) (page []Item, next string, err error) {
 	err = b.list(ctx, district, func(item Item) bool {
-		// A case beyond the limit only proves that there is another page.
+		// A case beyond the limit is not returned, but shows that there is another page.
 		if b.query.Limit > 0 && len(page) == b.query.Limit {
 			next = page[len(page)-1].cursor(b.query.Order)
 			return false
@@ -61,8 +63,8 @@ func (b *builder) page(ctx context.Context, district string) (page []Item, next 
 		return page, next, err
 	}
 
-	// Follow-ups are ordered by the rank of their first finding. Only the page can be sorted so, because the caller's
-	// findings are known only once a case is loaded. The cursor was taken before this changes the order.
+	// Sort cases that need a head's follow-up by their most important finding. This is possible only within the page,
+	// because findings are known only after a case is loaded. The cursor was computed above, so it is not affected.
 	if b.query.Report.FollowUp {
 		slices.SortStableFunc(page, func(x, y Item) int {
 			return compareFollowUps(x.View.FollowUp[0], y.View.FollowUp[0])
@@ -71,8 +73,8 @@ func (b *builder) page(ctx context.Context, district string) (page []Item, next 
 	return page, next, nil
 }
 
-// list yields the matching cases of a district in order, until yield returns false. For "" it lists all districts
-// that the caller may list.
+// list runs the query and calls yield for each matching case in order, until yield returns false. An empty district
+// means all the districts whose cases the caller may list.
 func (b *builder) list(ctx context.Context, district string, yield func(Item) bool) error {
 	if err := b.parseQuery(); err != nil {
 		return err
@@ -81,8 +83,8 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 		return err
 	}
 
-	// The store sorts by due date. Urgency differs from that for the cases past a deadline, so load and sort those
-	// here.
+	// The store cannot sort by urgency, only by due date. The two orders differ for cases that are past a deadline, so
+	// load those cases and sort them here.
 	if b.query.Order == view.ByUrgency {
 		for _, stream := range b.streams {
 			if err := b.collectPastDeadline(ctx, stream); err != nil {
@@ -91,8 +93,8 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 		}
 	}
 
-	// The streams are filtered and sorted by the store, and start after the cursor. Do the same for the loaded cases.
-	// merge applies matchesQuery again; here it just leaves fewer cases to sort.
+	// The store filters and sorts the streams, and starts them after the cursor. Do the same for the loaded cases.
+	// merge applies matchesQuery again, so applying it here only saves sorting.
 	b.loaded = slices.DeleteFunc(b.loaded, func(item Item) bool {
 		isOnEarlierPage := b.after != nil && !b.follows(*b.after, item.position)
 		return isOnEarlierPage || !matchesQuery(b.query, &item.View.Case)
@@ -102,14 +104,19 @@ func (b *builder) list(ctx context.Context, district string, yield func(Item) bo
 	return b.merge(ctx, yield)
 }
 
-// collect fills b.loaded and b.streams from the logs of a district that the caller may list, and with what a desk took
-// in for other districts.
+// collect finds the cases that may match the query. It puts some directly in b.loaded, and adds to b.streams the
+// readers that supply the rest page by page.
+//
+// It searches the given district, or all districts if district is "", but only where the caller may list cases. For
+// some queries it also finds the cases that the district's front desk received for other districts.
 func (b *builder) collect(ctx context.Context, district string) error {
 	logs, err := b.LogsInScope(ctx, b.Source, district)
 	if err != nil {
 		return err
 	}
-	// A district may have passed the cases of others. Its units count only its own.
+	// PassedIn lists the cases in which the given district passed the buck. That can happen in another district's case,
+	// so search all districts. Do not widen the search if Charged names a unit, because a unit's count covers only its
+	// own district's cases.
 	if b.query.Report.PassedIn != "" && district != "" && b.query.Report.Charged == "" {
 		b.passers = logs
 		logs, err = b.LogsInScope(ctx, b.Source, "")
@@ -123,8 +130,8 @@ func (b *builder) collect(ctx context.Context, district string) error {
 	}
 	b.logCount = len(logs)
 
-	// The filter covers the whole lineage, because a desk inherits what the districts that it continues took in. That
-	// is today's lineage even in a query about the past, as it is for the desk's rights.
+	// A desk inherits the cases that were received by districts merged into its own. Use today's mergers even in a
+	// query about the past, as the permission checks do.
 	if b.query.Report.TakenInBy != "" {
 		b.receivers, err = b.ForLookup().Districts.Logs(ctx, b.query.Report.TakenInBy)
 		if err != nil {
@@ -142,8 +149,8 @@ func (b *builder) collect(ctx context.Context, district string) error {
 		}
 	}
 
-	// An empty worklist may mean that there is no such officer, which is an error. One who has a post in a unit has
-	// a stream for it, even if they have no work, so they need no such check.
+	// An empty worklist may mean that the officer does not exist, which is an error. Skip the check if there is a
+	// stream, even an empty one, because streams are added only for the officer's units.
 	foundNothing := len(b.loaded) == 0 && len(b.streams) == 0
 	if b.query.Mine != "" && foundNothing {
 		if err := b.checkOfficerIsListed(ctx, logs); err != nil {
@@ -154,8 +161,8 @@ func (b *builder) collect(ctx context.Context, district string) error {
 	return b.collectElsewhere(ctx, district, logs)
 }
 
-// prepareCollector returns the function that collects the candidates of one log for the query. For a search it also
-// sets the terms. The order of the branches is the precedence of the query's fields.
+// prepareCollector chooses the function that gathers the query's candidate cases from one district. For a search, it
+// also sets b.search. If the query sets several of the fields below, the first one determines the function.
 func (b *builder) prepareCollector() func(ctx context.Context, log string) error {
 	query := b.query
 	switch {
@@ -168,7 +175,8 @@ func (b *builder) prepareCollector() func(ctx context.Context, log string) error
 		b.directBudget = snapshot.PageSize
 		return b.collectByText
 	case len(query.Values) > 0:
-		// A case must have all the values, so a search for one finds every candidate. matchesValues checks them all.
+		// A case must have all the values, so searching for any one of them finds every candidate. matchesValues checks
+		// the rest.
 		field := slices.Min(slices.Collect(maps.Keys(query.Values)))
 		b.search.Prefixes[0] = record.FieldSearchText(field, query.Values[field])
 		b.directBudget = snapshot.PageSize
@@ -182,8 +190,8 @@ func (b *builder) prepareCollector() func(ctx context.Context, log string) error
 	}
 }
 
-// checkOfficerIsListed returns an ErrNotFound unless one of the logs lists the officer Query.Mine. A log that cannot be
-// read matters only if no other lists them.
+// checkOfficerIsListed returns ErrNotFound unless the officer in Query.Mine exists in one of the districts whose ids
+// are in logs. A failure to read a district is returned only if no other district has the officer.
 func (b *builder) checkOfficerIsListed(ctx context.Context, logs []string) error {
 	isListed, err := b.Districts.ListsOfficer(ctx, logs, b.query.Mine)
 	if isListed {
@@ -195,7 +203,7 @@ func (b *builder) checkOfficerIsListed(ctx context.Context, logs []string) error
 	return errs.New(errs.ErrNotFound, "no officer «%s»", b.query.Mine).About(errs.NounOfficer)
 }
 
-// collectNamed collects the cases of a district that Query.IDs names.
+// collectNamed loads the cases in Query.IDs from one district into b.loaded. It ignores malformed and repeated ids.
 func (b *builder) collectNamed(ctx context.Context, district string) error {
 	var ids []uuid.UUID
 	for _, text := range b.query.IDs {
@@ -206,8 +214,9 @@ func (b *builder) collectNamed(ctx context.Context, district string) error {
 	return b.collectProjected(ctx, district, store.Distinct(ids, len(ids)))
 }
 
-// collectProjected is collectByID for a list that has not projected the whole district. It first brings each case up
-// to the time of the query.
+// collectProjected loads the given cases of a district into b.loaded. It first brings them up to date in memory, by
+// applying any timers that are due but have not fired yet. If ProjectDistrict has already done that for the whole
+// district, use collectByID instead.
 func (b *builder) collectProjected(ctx context.Context, district string, ids []uuid.UUID) error {
 	for page := range slices.Chunk(ids, snapshot.PageSize) {
 		if err := b.ProjectCases(ctx, store.Keys(district, page)...); err != nil {
@@ -220,8 +229,13 @@ func (b *builder) collectProjected(ctx context.Context, district string, ids []u
 	return nil
 }
 
-// collectFromSummaries adds the streams of a district's summaries. It loads the cases whose summaries are out of date,
-// and those whose key is Query.Text.
+// collectFromSummaries is the general way to gather a district's candidate cases. It adds streams that read the stored
+// case summaries (the store's index rows) page by page.
+//
+// The streams could miss two kinds of case, so it loads these directly:
+//
+//   - cases whose summaries are out of date;
+//   - cases that Query.Text names by a client-chosen key, or by the number of an earlier case of the same application.
 func (b *builder) collectFromSummaries(ctx context.Context, district string) error {
 	if err := b.ProjectDistrict(ctx, district); err != nil {
 		return err
@@ -230,16 +244,16 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 	if err != nil {
 		return errmap.Wrap(err)
 	}
-	keyed, err := b.withKeyed(ctx, district, nil) // summaries have no key
+	keyed, err := b.withKeyed(ctx, district, nil) // summaries do not contain the key
 	if err != nil {
 		return err
 	}
 
 	b.separateEnded(b.addStream(district, setOf(slices.Concat(changed, keyed))))
 
-	// The store applies a search only to the streams, so each changed case must be checked later.
-	// There are many if no node writes summaries, or if the query is about the past. One search
-	// of the index then selects them, instead of a read of each one's private values.
+	// The store matches the search terms only against the streams, so each case with a stale summary must be checked
+	// separately. There are many such cases if no server is writing summaries, or in a query about the past. One search
+	// of the index is then cheaper than reading the personal data of each case.
 	needsTextCheck := b.search != store.SearchTerms{}
 	if needsTextCheck && len(changed) > snapshot.PageSize {
 		ids, err := b.searchIDs(ctx, district, math.MaxInt32)
@@ -256,7 +270,8 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 	if err := b.collectByID(ctx, district, toLoad); err != nil {
 		return err
 	}
-	// This marks the keyed cases too, which does no harm: matchesText accepts those before it reads the mark.
+	// The flag makes matchesText compare the case's personal data with the text. It is also set on the cases that were
+	// found by key. That is harmless, because matchesText accepts them before it looks at the flag.
 	for i := firstNew; i < len(b.loaded); i++ {
 		b.loaded[i].needsTextCheck = needsTextCheck
 	}
@@ -271,7 +286,8 @@ func setOf(ids []uuid.UUID) map[uuid.UUID]bool {
 	return set
 }
 
-// batchSize returns how many cases are read at a time. It is one more than a page, to see whether another follows.
+// batchSize returns how many cases to load at a time. That is one more than the query's limit, to detect whether there
+// is another page, but at most snapshot.PageSize.
 func (b *builder) batchSize() int {
 	if b.query.Limit > 0 {
 		return min(b.query.Limit+1, snapshot.PageSize)
@@ -279,7 +295,8 @@ func (b *builder) batchSize() int {
 	return snapshot.PageSize
 }
 
-// collectByID loads distinct cases of a district into b.loaded. It skips those that are missing, hidden or damaged.
+// collectByID loads the given cases of a district into b.loaded. The ids must be distinct. It skips cases that are
+// missing, corrupt or hidden from the caller.
 func (b *builder) collectByID(ctx context.Context, district string, ids []uuid.UUID) error {
 	for chunk := range slices.Chunk(ids, snapshot.PageSize) {
 		if err := b.collectByKey(ctx, store.Keys(district, chunk)); err != nil {
@@ -289,7 +306,8 @@ func (b *builder) collectByID(ctx context.Context, district string, ids []uuid.U
 	return nil
 }
 
-// collectByKey is collectByID for one page of cases, which may be in several districts.
+// collectByKey loads one batch of distinct cases, which may be in different districts, into b.loaded. It skips cases
+// that are missing, corrupt or hidden from the caller.
 func (b *builder) collectByKey(ctx context.Context, page []store.Key) error {
 	items, err := b.loadItems(ctx, page)
 	if err != nil {
@@ -304,13 +322,14 @@ func (b *builder) collectByKey(ctx context.Context, page []store.Key) error {
 	return nil
 }
 
-// add adds a loaded case.
+// add computes the sort key of a loaded case, and appends the case to b.loaded.
 func (b *builder) add(item Item) {
 	item.position = b.positionOf(item.View)
 	b.loaded = append(b.loaded, item)
 }
 
-// newItem returns the item for a case, without its position. That of a hidden case has a nil view.
+// newItem converts a stored case into a list item, without computing its sort key. It returns the zero Item if the case
+// is hidden from the caller.
 func (b *builder) newItem(ctx context.Context, stored txn.StoredCase) (Item, error) {
 	isHidden, err := b.rights.IsHidden(ctx, stored.Machine, stored.Case)
 	if err != nil {
@@ -328,8 +347,9 @@ func (b *builder) newItem(ctx context.Context, stored txn.StoredCase) (Item, err
 	return Item{View: &view.ListedCase{Case: own.Summary(), IsApplication: isApplication}, Case: own}, nil
 }
 
-// loadItems returns one item for each of some distinct keys, in the same order. The item of a missing, hidden or
-// damaged case has a nil view.
+// loadItems loads the cases with the given distinct keys, and returns one item per key, in the same order. An item's
+// View is nil if its case is missing, corrupt or hidden from the caller. Corrupt cases are recorded, so that the
+// response can report them.
 func (b *builder) loadItems(ctx context.Context, keys []store.Key) ([]Item, error) {
 	page, err := b.Node.Cases.ReadCases(ctx, keys)
 	if err != nil {
@@ -343,7 +363,7 @@ func (b *builder) loadItems(ctx context.Context, keys []store.Key) ([]Item, erro
 		switch {
 		case errors.Is(read.Err, store.ErrNotFound):
 			missing[keys[i].District] = append(missing[keys[i].District], keys[i].Case)
-		case read.Err != nil: // the only other error of a single case is store.ErrCorrupt
+		case read.Err != nil: // the only other error for a single case is store.ErrCorrupt
 			err = b.leaveOutDamaged(ctx, keys[i], read)
 		default:
 			items[i], err = b.newItem(ctx, read.Stored())
@@ -353,7 +373,7 @@ func (b *builder) loadItems(ctx context.Context, keys []store.Key) ([]Item, erro
 		}
 	}
 
-	// A missing case may have lost its journal, and must then be reported as damaged.
+	// A missing case may have lost its journal, and must then be reported as corrupt.
 	for _, district := range slices.Sorted(maps.Keys(missing)) {
 		if err := b.leaveOutVanished(ctx, district, missing[district]); err != nil {
 			return nil, err
@@ -362,8 +382,9 @@ func (b *builder) loadItems(ctx context.Context, keys []store.Key) ([]Item, erro
 	return items, nil
 }
 
-// leaveOutVanished is leaveOutDamaged for those of some missing cases of which only the summary is left. The others do
-// not exist, or did not at the time of the query.
+// leaveOutVanished examines cases that could not be found while building a list. If such a case still has a stored
+// summary, its journal has been lost, so the case is recorded as corrupt and the response reports it. The other cases
+// are ignored, because they did not exist at the time of the query.
 func (b *builder) leaveOutVanished(ctx context.Context, district string, missing []uuid.UUID) error {
 	vanished, err := record.Vanished(ctx, b.Today.Store, district, missing)
 	if err != nil {
@@ -378,9 +399,11 @@ func (b *builder) leaveOutVanished(ctx context.Context, district string, missing
 	return nil
 }
 
-// leaveOutDamaged has the response say that it lacks a damaged case.
+// leaveOutDamaged records that a case was left out of the list because its journal is corrupt, so that the response can
+// warn about it. The warning includes the case's number only if the caller may know it.
 func (b *builder) leaveOutDamaged(ctx context.Context, key store.Key, read *txn.Read) error {
-	// The number of a case that a search has found would tell whose name it has, which takes the right to read that.
+	// If the case was found by a search for a name, its number would reveal whose case it is. That requires permission
+	// to read personal data.
 	op := auth.OpCaseList
 	if b.query.Text != "" && !read.Row.Number.EndsWith(b.search.NumberEnd) {
 		op = auth.OpCasePersonal

@@ -18,7 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// collectTakenIn collects the cases of a district that ReportFilter.TakenInBy took in.
+// collectTakenIn loads into b.loaded the cases of a district that were received on its behalf by another district's
+// front desk. ReportFilter.TakenInBy names the receiving district.
 func (b *builder) collectTakenIn(ctx context.Context, district string) error {
 	ids, err := b.takenInIDs(ctx, district, b.receivers)
 	if err != nil {
@@ -27,12 +28,14 @@ func (b *builder) collectTakenIn(ctx context.Context, district string) error {
 	return b.collectProjected(ctx, district, ids)
 }
 
-// takenInIDs returns the cases of a log that the desks of some districts took in. It reads the index of search values.
-// If the query sets Open, Mine or Opened, it leaves out those that a current summary rules out by status or opening.
+// takenInIDs returns the ids of the cases that other districts' front desks received for one district. The log
+// parameter names the district that stores the cases, and receivers lists the districts of the desks.
+//
+// If the query asks only for open cases, or for a range of opening times, takenInIDs drops the cases that cannot match.
 func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string) ([]uuid.UUID, error) {
 	filter := store.SummaryQuery{District: log, Opened: store.TimeRange(b.query.Opened)}
 	filter.Received = store.TimeRange(b.received)
-	if b.query.Open || b.query.Mine != "" { // a worklist has only open cases from other districts
+	if b.query.Open || b.query.Mine != "" { // a worklist includes only open cases from other districts
 		filter.Status = store.Open
 	}
 	isFiltered := filter.Status == store.Open || b.query.Opened != view.TimeRange{}
@@ -45,7 +48,8 @@ func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string
 			return nil, errmap.Wrap(err)
 		}
 
-		// The search gives the desk's cases of all time. Narrowing them by their summaries saves loading each one.
+		// The search returns every case that the desk has ever received. Filter them by their summaries, to avoid
+		// loading each case.
 		if len(found) > 0 && isFiltered {
 			filter.Search.Prefixes[0] = text
 			found, err = b.keepMatching(ctx, filter, found)
@@ -58,7 +62,8 @@ func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string
 	return ids, nil
 }
 
-// keepMatching removes the cases whose summaries are current and do not match a filter. It reuses the slice.
+// keepMatching narrows a list of case ids without loading the cases. It keeps the cases whose stored summaries match
+// filter. It also keeps those whose summaries are out of date, because they may match. It modifies the found slice.
 func (b *builder) keepMatching(ctx context.Context, filter store.SummaryQuery, found []uuid.UUID) ([]uuid.UUID, error) {
 	changed, err := b.Node.Summaries.Unsummarised(ctx, filter.District)
 	if err != nil {
@@ -76,37 +81,42 @@ func (b *builder) keepMatching(ctx context.Context, filter store.SummaryQuery, f
 	return slices.DeleteFunc(found, func(id uuid.UUID) bool { return !mayMatch[id] }), nil
 }
 
-// asksForTakenIn reports whether a query about a lineage with these logs also covers what its desk took in for others.
+// asksForTakenIn reports whether a list should include the cases that a district's front desk received for other
+// districts. A plain list omits them, but a search or a worklist, for example, includes them. The logs parameter lists
+// the desk's district and the districts that were merged into it.
 func (b *builder) asksForTakenIn(logs []string) bool {
 	query := b.query
-	// The caller has the right to the work log of an officer of this lineage. In another district, an officer with the
-	// same id is somebody else.
+	// A filter by officer reveals that officer's work log. Do not apply it in other districts: the caller's permission
+	// covers only this district, and elsewhere the same id means somebody else.
 	asksForWorkLog := query.Report.Worker != "" || strings.HasPrefix(query.Report.Charged, officerMark)
 	switch {
 	case !b.AdmitsDesks || query.Report.Sample != nil || asksForWorkLog:
-		// A desk has its rights in other districts only in a method that admits desks. A sample keeps to the logs whose
-		// lengths it states, so that it can be drawn again.
+		// A desk has access to other districts only in API methods that set AdmitsDesks. A random sample must be
+		// reproducible from its response, which does not record the state of the other districts.
 		return false
 	case query.Report.TakenInBy != "":
-		// For the desk of another lineage, the filter only narrows this lineage's own cases.
+		// If the filter names another district's desk, it only narrows this district's own cases.
 		return slices.Contains(logs, query.Report.TakenInBy)
-	case query.Mine != "" || b.addsTakenIn: // a desk's worklist and its logbook include such cases
+	case query.Mine != "" || b.addsTakenIn: // a desk's worklist and its register of applications include such cases
 		return true
-	case b.IsOperator: // IDs and Text search only the caller's own desk, and the operator has none
+	case b.IsOperator: // a search extends only to the caller's own desk, and the operator has none
 		return false
 	case query.IDs != nil:
-		return len(b.loaded) < len(query.IDs) // some are not found yet
-	default: // a search finds those cases too, but a plain list has only the district's own
+		return len(b.loaded) < len(query.IDs) // some of the cases have not been found yet
+	default: // a search includes such cases, but a plain list does not
 		return query.Text != ""
 	}
 }
 
-// collectElsewhere collects the matching cases that the desk of a query's district, or else of the caller's, took in
-// for other districts, if the query covers such cases. It skips the logs that are listed already. It loads only what
-// the index of that desk names, and loading drops whatever is hidden from the caller.
+// collectElsewhere loads into b.loaded the cases that a district's front desk received for other districts. Such cases
+// are stored in those other districts, so the ordinary search misses them. It does nothing unless the query covers such
+// cases; see asksForTakenIn.
+//
+// An empty district means the caller's own. The listed parameter names the districts that were already searched, which
+// are skipped.
 func (b *builder) collectElsewhere(ctx context.Context, district string, listed []string) error {
 	home := cmp.Or(district, b.Who.District)
-	if home == "" { // the operator lists all districts, and has no desk
+	if home == "" { // the operator is listing all districts, and has no desk
 		return nil
 	}
 	receivers, err := b.ForLookup().Districts.Logs(ctx, home)
@@ -117,7 +127,7 @@ func (b *builder) collectElsewhere(ctx context.Context, district string, listed 
 		return nil
 	}
 
-	// Only an officer who opens cases can have work in another district, so for the others none is read.
+	// Only an officer who opens cases can have work in another district, so skip the search for other officers.
 	if b.query.Mine != "" {
 		isAtDesk, err := b.hasDeskInProvince(ctx, home, b.query.Mine)
 		if err != nil {
@@ -132,7 +142,7 @@ func (b *builder) collectElsewhere(ctx context.Context, district string, listed 
 	if err != nil {
 		return err
 	}
-	// The lineage and the province are today's. A query about the past skips the districts that did not exist yet.
+	// The list of districts is today's. In a query about the past, skip the districts that did not exist yet.
 	for _, log := range b.Districts.ExistingDistricts(ctx, logs) {
 		if slices.Contains(listed, log) {
 			continue
@@ -144,7 +154,11 @@ func (b *builder) collectElsewhere(ctx context.Context, district string, listed 
 	return nil
 }
 
-// collectTakenInFor is collectElsewhere for one log of another district. receivers are the logs of home's lineage.
+// collectTakenInFor loads into b.loaded the matching cases that one district's front desk received for another
+// district.
+//
+// The log parameter names the district that stores the cases, and home names the desk's district. The receivers
+// parameter lists the desk's district and the districts that were merged into it.
 func (b *builder) collectTakenInFor(ctx context.Context, log, home string, receivers []string) error {
 	ids, err := b.takenInIDs(ctx, log, receivers)
 	if err != nil {
@@ -162,8 +176,8 @@ func (b *builder) collectTakenInFor(ctx context.Context, log, home string, recei
 	return b.keepDesksWork(ctx, home, firstNew)
 }
 
-// hasDeskInProvince reports whether a district names a province, and an officer opens cases of any procedure in that
-// district.
+// hasDeskInProvince reports whether an officer could receive applications on behalf of other districts. That requires
+// the officer's district to belong to a province, and the officer to have a role that opens cases of some procedure.
 func (b *builder) hasDeskInProvince(ctx context.Context, district, officer string) (bool, error) {
 	reg, err := b.rights.LineageInProvince(ctx, district)
 	if err != nil {
@@ -182,7 +196,8 @@ func (b *builder) hasDeskInProvince(ctx context.Context, district, officer strin
 	return slices.ContainsFunc(runs, mayOpen), nil
 }
 
-// narrow keeps those cases of a log that Query.IDs or Query.Text selects. It reuses the slice.
+// narrow filters ids in place, keeping the cases that match Query.IDs or Query.Text. It keeps all the cases if neither
+// is set. The log parameter is the id of the cases' district.
 func (b *builder) narrow(ctx context.Context, log string, ids []uuid.UUID) ([]uuid.UUID, error) {
 	query := b.query
 	switch {
@@ -202,8 +217,11 @@ func (b *builder) narrow(ctx context.Context, log string, ids []uuid.UUID) ([]uu
 	return slices.DeleteFunc(ids, func(id uuid.UUID) bool { return !isFound[id] }), nil
 }
 
-// keepDesksWork filters b.loaded[from:], which are cases of another district, if the query is for a worklist. It keeps
-// only those that wait for the applicant at the desk of Query.Mine and are not suspended, and sets their Why.
+// keepDesksWork filters another district's cases for the worklist of a front desk officer, who is named by Query.Mine.
+// It keeps a case only if the officer's desk received it and the case is waiting for the applicant. It does nothing
+// unless Query.Mine is set.
+//
+// The cases to filter are b.loaded[from:]. The home parameter is the officer's district.
 func (b *builder) keepDesksWork(ctx context.Context, home string, from int) error {
 	if b.query.Mine == "" {
 		return nil
@@ -216,7 +234,7 @@ func (b *builder) keepDesksWork(ctx context.Context, home string, from int) erro
 			return err
 		}
 
-		// Once such a case is received, the desk can move it only while it waits for the applicant. A suspended case
+		// After receiving such a case, the desk can act on it only while it waits for the applicant. A suspended case
 		// must be resumed first.
 		waitsForApplicant := deref(item.View.WaitsFor) == string(procedure.WaitsForApplicant)
 		if isAtDesk && waitsForApplicant && !item.View.Suspended {

@@ -13,22 +13,23 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// collectFollowUps collects the cases of a district that may match ReportFilter.FollowUp.
+// collectFollowUps gathers a district's candidate cases for a list with ReportFilter.FollowUp set. The head of a unit
+// uses that list to see which cases have delays or buck-passing that they must follow up.
 func (b *builder) collectFollowUps(ctx context.Context, district string) error {
 	described, err := b.District(ctx, district)
 	if err != nil {
 		return err
 	}
 
-	// Findings go only to heads and their substitutes, so for anybody else no case needs to be read. This only saves
-	// work: addFollowUps makes the exact test, which includes the caller's district.
+	// Findings are escalated only to heads and their substitutes, so skip the search for anybody else. This is only an
+	// optimisation: addFollowUps makes the exact check, which includes the caller's district.
 	officer := b.Who.Officer
 	org := described.Organisation()
 	if !b.getsFindings(org) {
 		return nil
 	}
 
-	// addStream has given the new streams matchesSummary. Narrow that, because each case that passes costs a read of
+	// The new streams filter with matchesSummary. Tighten that filter, because each case that passes costs a read of
 	// its journal.
 	firstNew := len(b.streams)
 	if err := b.collectFromSummaries(ctx, district); err != nil {
@@ -42,16 +43,21 @@ func (b *builder) collectFollowUps(ctx context.Context, district string) error {
 	return nil
 }
 
-// getsFindings reports whether the caller heads a unit, or stands in for somebody who does.
+// getsFindings reports whether findings (detected delays or buck-passing) can be escalated to the caller. That is so if
+// the caller is the head of a unit, or a substitute for a head.
 func (b *builder) getsFindings(org *organisation.View) bool {
 	officer := b.Who.Officer
 	return org.HeadsAnyUnit(officer) || slices.ContainsFunc(org.StandsInFor(officer, b.At), org.HeadsAnyUnit)
 }
 
-// mayFollowUp reports whether a summary can be of a case with a finding that goes to an officer. A summary merges the
-// parties of all findings, so it rules a case out only if each unit alone has the same recipients as all together.
+// mayFollowUp reports whether the given officer may have to follow up a finding (a detected delay or buck-passing) in a
+// case. Each finding is escalated to a head above the units and officers that it names.
+//
+// mayFollowUp looks only at the case's stored summary, which does not say which finding names whom. A false result is
+// therefore certain, but a true result must be confirmed by loading the case.
 func mayFollowUp(org *organisation.View, officer string, summary *store.Summary, now time.Time) bool {
-	// The summary marks a unit with a final "/". Any other party is an officer, or the mark record.AwaitsHead.
+	// AwaitsAnswerFrom lists the units and officers that the case's findings name, separated by spaces. A unit is
+	// written with a trailing "/". Anything else is an officer, or the marker record.AwaitsHead.
 	var units, officers []string
 	for party := range strings.FieldsSeq(summary.AwaitsAnswerFrom) {
 		if unit, isUnit := strings.CutSuffix(party, "/"); isUnit {
@@ -66,17 +72,20 @@ func mayFollowUp(org *organisation.View, officer string, summary *store.Summary,
 		return true
 	}
 
-	// Findings on two sibling units go to the head of each, whereas heads has their common superior. Likewise, a
-	// finding that names a unit's head goes to the next head above, but another on that unit does not, so each unit is
-	// tried without the officers. An empty unit stands for a finding without parties, a finding about forwards, or a
-	// party without a unit. The summary does not tell who gets those.
+	// The heads above were computed for all the findings together, but a single finding may go to somebody else. For
+	// example, findings on two sibling units go to the head of each unit, not to their common superior. So check
+	// whether any unit alone would give different heads.
+	//
+	// The summary has an empty unit name for a finding that names nobody, concerns forwarding, or names somebody
+	// without a unit. It does not say who gets such a finding, so the officer may.
 	mayGoElsewhere := func(unit string) bool {
 		return unit == "" || !slices.Equal(org.HeadsOver([]string{unit}, nil, now), heads)
 	}
 	return slices.ContainsFunc(units, mayGoElsewhere)
 }
 
-// addFollowUps adds to a listed case the findings that go to the caller, and reports whether there are any.
+// addFollowUps reports whether the caller, as the head of a unit, must follow up any findings (detected delays or
+// buck-passing) in a case. It stores those findings in item.View.FollowUp.
 func (b *builder) addFollowUps(ctx context.Context, item *Item) (bool, error) {
 	own := item.Case
 	if own.File.Ended() {
@@ -84,7 +93,7 @@ func (b *builder) addFollowUps(ctx context.Context, item *Item) (bool, error) {
 	}
 	who := b.Who
 	if who.District != own.File.District && who.District != own.Organisation().ContinuedBy() {
-		return false, nil // an officer with the same id there is somebody else
+		return false, nil // in another district, the caller's id means somebody else
 	}
 
 	if err := b.read.AddJournal(ctx, own); err != nil {
@@ -95,7 +104,8 @@ func (b *builder) addFollowUps(ctx context.Context, item *Item) (bool, error) {
 	return len(item.View.FollowUp) > 0, nil
 }
 
-// compareFollowUps orders findings as the table of indicators does, so loops come first.
+// compareFollowUps orders findings (detected delays or buck-passing) by the rank of the rule that detected them.
+// Findings about a case that goes round in a loop come first.
 func compareFollowUps(a, b view.Finding) int {
 	return cmp.Compare(finding.Rank(a.Indicator), finding.Rank(b.Indicator))
 }

@@ -17,8 +17,10 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Lister lists cases for one call. Its methods take a query that has ids, not names; see [Lister.ResolveQuery]. For
-// the district "" they list all that the caller may list.
+// Lister lists and searches cases for one API call.
+//
+// The filters in a query must hold ids, not names, so pass user input through [Lister.ResolveQuery] first. In the
+// methods that take a query, an empty district means all the districts whose cases the caller may list.
 type Lister struct {
 	*snapshot.Snapshot
 	rights *authz.Checker
@@ -26,26 +28,27 @@ type Lister struct {
 	find   *lookup.Finder
 }
 
-// New returns the lister of a call.
+// New returns a Lister for the API call that s belongs to.
 func New(s *snapshot.Snapshot, rights *authz.Checker, read *casereader.Reader, find *lookup.Finder) Lister {
 	return Lister{Snapshot: s, rights: rights, read: read, find: find}
 }
 
-// Item is a case in a list. An item that comes from a summary has only its position until the case is read.
+// Item is one case in a list. While the list is being built, an item may hold only its sort key, and View and Case are
+// nil until the case is loaded.
 type Item struct {
-	// View is the case as the list shows it, and Case is what it was built from.
+	// View is the case as shown in the list. Case is the data from which View was built.
 	View *view.ListedCase
 	Case *presenter.Case
 
 	position
-	workload       *workload // if set, the case is listed only if it is part of this workload
-	needsTextCheck bool      // the private values must still be compared with Query.Text
+	workload       *workload // if not nil, list the case only if it is part of this officer's work
+	needsTextCheck bool      // whether the personal data must still be compared with Query.Text
 }
 
-// Key returns the key of the case.
+// Key returns the key under which the item's case is stored.
 func (item *Item) Key() store.Key { return record.CaseKey(item.log, item.id) }
 
-// LoadedCases returns the cases of those items that are loaded.
+// LoadedCases returns the cases in items, skipping any item whose case is not loaded.
 func LoadedCases(items []Item) (cases []*presenter.Case) {
 	for i := range items {
 		if items[i].Case != nil {
@@ -55,15 +58,16 @@ func LoadedCases(items []Item) (cases []*presenter.Case) {
 	return cases
 }
 
-// Page returns the cases of one page, and the cursor of the next or "".
+// Page returns one page of the cases that match q. The next result is the cursor for the following page, or "" if this
+// page is the last.
 func (l *Lister) Page(ctx context.Context, district string, q *view.Query) (page []Item, next string, err error) {
 	b := builder{Lister: l, query: q}
 	return b.page(ctx, district)
 }
 
-// PageWithTakenIn is [Lister.Page] with the cases that the district's desk took in for others, which its logbook of
-// applications shows too.
-// It keeps to the cases that were received in a period, whenever they were entered.
+// PageWithTakenIn returns one page of a district's register of received applications. It is like [Lister.Page], but
+// also includes the cases that the district's front desk received on behalf of other districts. It lists only the cases
+// whose time of receipt is within the given range, even if they were entered later.
 func (l *Lister) PageWithTakenIn(
 	ctx context.Context, district string, q *view.Query, received view.TimeRange,
 ) (page []Item, next string, err error) {
@@ -71,13 +75,14 @@ func (l *Lister) PageWithTakenIn(
 	return b.page(ctx, district)
 }
 
-// All yields the matching cases in order, whatever the query's limit, until yield returns false.
+// All calls yield for each case that matches q, in order, until yield returns false. It does not stop at q.Limit.
 func (l *Lister) All(ctx context.Context, district string, q *view.Query, yield func(Item) bool) error {
 	b := builder{Lister: l, query: q}
 	return b.list(ctx, district, yield)
 }
 
-// Load returns the items of a page of distinct cases, in the given order. It omits the missing, hidden or damaged ones.
+// Load loads the cases with the given distinct keys, and returns them as list items in the same order. It omits cases
+// that are missing, corrupt or hidden from the caller.
 func (l *Lister) Load(ctx context.Context, keys []store.Key) ([]Item, error) {
 	if err := l.ProjectCases(ctx, keys...); err != nil {
 		return nil, err
@@ -92,8 +97,8 @@ func (l *Lister) Load(ctx context.Context, keys []store.Key) ([]Item, error) {
 	return b.loaded, nil
 }
 
-// Each visits the cases of a district that match a query, up to its limit, and until visit returns false. It is for
-// figures, so it visits no confidential case, whoever the caller is.
+// Each calls visit for each of a district's cases that matches q, until visit returns false or q.Limit is reached. It
+// is meant for statistics, so it skips confidential cases even if the caller may read them.
 func (l *Lister) Each(ctx context.Context, district string, q view.Query, visit func(*presenter.Case) bool) error {
 	visited := 0
 	return l.All(ctx, district, &q, func(item Item) bool {
@@ -107,10 +112,13 @@ func (l *Lister) Each(ctx context.Context, district string, q view.Query, visit 
 	})
 }
 
-// CountLogs counts the cases in each group of logs from their summaries, except confidential and [store.Uncounted]
-// ones, and returns the counts in the order of the groups. recounted, which may be nil, replaces the counts of logs
-// whose stored summaries will not do, because they are behind or the query is about the past. If some logs do not
-// answer, CountLogs returns the counts of the others together with the error.
+// CountLogs returns case counts for reports, computed from the stored case summaries. Each element of groups lists the
+// ids of districts that are reported together, and the result has one element per group. Confidential cases are not
+// counted, nor are the voided cases that statistics omit ([store.Uncounted]).
+//
+// The recounted map supplies counts to use instead of a district's stored ones, for example because its summaries are
+// stale. It may be nil. If some districts are unreachable, CountLogs returns the counts of the others together with an
+// error.
 func (l *Lister) CountLogs(
 	ctx context.Context, groups [][]string, recounted map[string][]store.Count,
 ) ([][]store.Count, error) {
@@ -131,7 +139,10 @@ func (l *Lister) CountLogs(
 	return byGroup, errmap.Wrap(err)
 }
 
-// countStored counts the stored summaries of some logs. A district that has left is counted as of that time.
+// countStored returns case counts for the districts listed in logs, computed from their stored case summaries.
+//
+// A district may have been relocated to another database, where its cases continue. It is counted as of the relocation,
+// so that the stale copies here do not appear to become late.
 func (l *Lister) countStored(ctx context.Context, logs []string) (map[string][]store.Count, error) {
 	counts, err := l.Node.Summaries.Count(ctx, logs, l.At)
 	if err != nil {

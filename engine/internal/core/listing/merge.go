@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// merge yields the matching cases of b.loaded and of the streams in one order, until yield returns false.
+// merge combines the preloaded cases in b.loaded and the cases from b.streams into one sorted sequence. It loads the
+// cases in batches, and calls yield for each case that matches the query, until yield returns false.
 func (b *builder) merge(ctx context.Context, yield func(Item) bool) error {
 	for {
 		batch, err := b.nextBatch(ctx)
@@ -22,7 +23,7 @@ func (b *builder) merge(ctx context.Context, yield func(Item) bool) error {
 			return err
 		}
 
-		// matchesText may compare the private values of each case, so those of the batch are read together first.
+		// matchesText may need each case's personal data, so prefetch it for the whole batch.
 		if b.query.Text != "" {
 			if err := b.read.LoadPrivate(ctx, LoadedCases(batch)); err != nil {
 				return err
@@ -47,7 +48,8 @@ func (b *builder) merge(ctx context.Context, yield func(Item) bool) error {
 	}
 }
 
-// nextBatch removes and returns the first remaining items, at most batchSize of them.
+// nextBatch removes and returns the next batch of candidate cases, in list order. The batch is empty when no candidates
+// remain.
 func (b *builder) nextBatch(ctx context.Context) ([]Item, error) {
 	var batch []Item
 	for len(batch) < b.batchSize() {
@@ -63,8 +65,8 @@ func (b *builder) nextBatch(ctx context.Context) ([]Item, error) {
 	return batch, nil
 }
 
-// loadBatch loads together the items of a batch that came from a stream and so have no view yet. The item of a missing,
-// hidden or damaged case stays without one.
+// loadBatch loads the cases for the items in batch that so far hold only a sort key, and sets their View and Case. View
+// stays nil if the case is missing, corrupt or hidden from the caller.
 func (b *builder) loadBatch(ctx context.Context, batch []Item) error {
 	var keys []store.Key
 	for i := range batch {
@@ -87,7 +89,8 @@ func (b *builder) loadBatch(ctx context.Context, batch []Item) error {
 	return nil
 }
 
-// loadJournals loads together the journals and the relatives that matchesHistory would read for each case of a batch.
+// loadJournals prefetches the journals of a batch of cases and of their related cases, so that matchesHistory does not
+// read them one at a time. It does nothing if the query's filters need no journals.
 func (b *builder) loadJournals(ctx context.Context, batch []Item) error {
 	if !b.query.Report.FollowUp && !needsJournal(b.query) && !b.query.Report.Looping {
 		return nil
@@ -102,7 +105,9 @@ func (b *builder) loadJournals(ctx context.Context, batch []Item) error {
 	return b.LoadWithRelatives(ctx, keys)
 }
 
-// next removes and returns the first remaining item. One that comes from a stream is not loaded yet.
+// next removes and returns the candidate case that comes first in list order, from b.loaded or from one of b.streams.
+// An item from a stream holds only its sort key, because its case is not loaded yet. The ok result is false when no
+// candidates remain.
 func (b *builder) next(ctx context.Context) (first Item, ok bool, err error) {
 	if len(b.loaded) > 0 {
 		first = b.loaded[0]
@@ -114,10 +119,9 @@ func (b *builder) next(ctx context.Context) (first Item, ok bool, err error) {
 		if err := stream.fill(ctx, b.Store); err != nil {
 			return first, false, err
 		}
-		if len(stream.positions) == 0 { // even after fill, so the stream is exhausted
+		if len(stream.positions) == 0 { // still empty after fill, so the stream is exhausted
 			continue
 		}
-		// The stream's head is taken if it is the first candidate, or comes before the best one so far.
 		if head := stream.positions[0]; !ok || b.follows(head, first.position) {
 			first = Item{position: head, workload: stream.workload}
 			ok = true

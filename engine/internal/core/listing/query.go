@@ -16,8 +16,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ResolveQuery checks the right to ask a query, and replaces the names in it with ids. It returns the district to list,
-// or "" for all that the caller may see. If the scope names no district, a filter by officer implies that officer's.
+// ResolveQuery prepares a user's list query. It checks that the caller may run the query, and replaces the names of
+// procedures, states, units and officers in it with ids.
+//
+// It returns the district to list, or "" for all the districts that the caller may see. If the client has selected no
+// district, a filter by officer selects that officer's district.
 func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district string, err error) {
 	district, err = l.authoriseQuery(ctx, query)
 	if err != nil {
@@ -32,8 +35,8 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 		return "", err
 	}
 
-	// A list by Worker shows what the officer's work log does, so it needs the same right. As in ResolveFilters, an
-	// unknown name is an ErrInvalid, because ErrNotFound would say that the list itself does not exist.
+	// Filtering by Worker reveals the officer's work log, so it requires the same permission. As in ResolveFilters,
+	// report an unknown name as ErrInvalid, because ErrNotFound would mean that the list itself does not exist.
 	if query.Report.Worker != "" {
 		district, query.Report.Worker, err = l.resolveOfficerIn(ctx, district, query.Report.Worker)
 		if err != nil {
@@ -57,7 +60,7 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 		}
 	}
 
-	// A field that is not searchable would match nothing, and the empty list would hide the mistake.
+	// Reject a field that is not searchable. It would match nothing, and the empty list would hide the mistake.
 	for _, field := range slices.Sorted(maps.Keys(query.Values)) {
 		if err := l.checkSearchable(ctx, query.Procedure, field); err != nil {
 			return "", err
@@ -66,20 +69,21 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 	return district, nil
 }
 
-// maxNames is how many names ReportFilter.States may have. Every name costs a search.
+// maxNames limits the length of ReportFilter.States, because each name costs a lookup.
 const maxNames = 200
 
-// resolveStages resolves the states of a query other than Query.State.
+// resolveStages replaces the state names that a user typed in query.Report (States, Step, From and To) with the states'
+// ids.
 func (l *Lister) resolveStages(ctx context.Context, district string, query *view.Query) error {
 	if len(query.Report.States) > maxNames {
 		return errs.New(errs.ErrInvalid, "a filter may have at most %d names", maxNames)
 	}
 
-	// The names are replaced in place, and the caller's slices must not change.
+	// Copy the slice, because the names are replaced in place and the caller's slice must not change.
 	query.Report.States = slices.Clone(query.Report.States)
 
-	// A state is looked up within Query.Procedure, if that is set. The filters that are not set are dropped, because
-	// ResolveFilters would only look the procedure up again for them.
+	// ResolveFilters looks each state up within Query.Procedure, if that is set. Skip the empty names, because each
+	// call would look the procedure up again for nothing.
 	states := []*string{&query.Report.Step, &query.Report.From, &query.Report.To}
 	for i := range query.Report.States {
 		states = append(states, &query.Report.States[i])
@@ -92,27 +96,31 @@ func (l *Lister) resolveStages(ctx context.Context, district string, query *view
 	return nil
 }
 
-// authoriseQuery checks the right to ask a query, and returns the district to list. It replaces Query.Mine with an id.
+// authoriseQuery checks that the caller may run a list query, and returns the district to list, or "" for all
+// districts. If the query asks for an officer's worklist, authoriseQuery also replaces the name in query.Mine with the
+// officer's id.
 func (l *Lister) authoriseQuery(ctx context.Context, query *view.Query) (district string, err error) {
 	if query.Mine != "" {
 		district, query.Mine, err = l.find.OfficerFor(ctx, auth.OpWorkList, query.Mine)
 		if err != nil {
 			return "", err
 		}
-		l.rights.ActAs(query.Mine) // the operator sees only the confidential cases that this officer would
+		l.rights.ActAs(query.Mine) // show the operator only the confidential cases that this officer may see
 		return district, nil
 	}
 
-	// This only checks the right. The list selects its logs itself.
+	// Only the permission check is needed here. The builder chooses the districts later.
 	if _, err := l.rights.DistrictsFor(ctx, auth.OpCaseList); err != nil {
 		return "", err
 	}
-	// The scope's own district takes precedence. Without one, only a filter by officer narrows the list to one.
+	// A district that the client has selected takes precedence. Otherwise, only a filter by officer narrows the list to
+	// one district.
 	if query.Officer == "" || l.Within != "" {
 		return l.Within, nil
 	}
 
-	// An officer's id means something only within their district. ResolveQuery resolves the id there afterwards.
+	// An officer's id is unique only within a district, so find the district here. ResolveQuery then resolves the id in
+	// that district.
 	district, _, err = l.find.ResolveOfficer(ctx, query.Officer)
 	if err != nil {
 		return "", errmap.AsInvalid(err)
@@ -120,27 +128,31 @@ func (l *Lister) authoriseQuery(ctx context.Context, query *view.Query) (distric
 	return district, nil
 }
 
-// officerMark precedes the id in a resolved ReportFilter.Charged if it is an officer's, because a unit may have the
+// officerMark is prefixed to the id in ReportFilter.Charged if the id refers to an officer, because a unit may have the
 // same id.
 const officerMark = "officer:"
 
-// resolveCharged replaces ReportFilter.Charged with the id of a unit, or with the marked id of an officer whose work
-// log the caller may read. It returns the district to list, which for an officer is theirs.
+// resolveCharged converts the name in ReportFilter.Charged to an id. That filter lists the cases or delays for which a
+// unit or an officer is responsible. A unit becomes its id, and an officer becomes "officer:" followed by their id.
+// Naming an officer requires permission to read that officer's work log.
+//
+// resolveCharged returns the district to list. If the filter names an officer, that is the officer's district.
 func (l *Lister) resolveCharged(ctx context.Context, district string, query *view.Query) (string, error) {
 	typed := strings.TrimSpace(query.Report.Charged)
 	unit, unitErr := l.find.Resolve(ctx, errs.NounUnit, district, "", typed)
-	// The id of a unit prevails over any officer. unit is "" after an error, so a blank text ends here with that error.
+	// An exact unit id takes precedence over any officer. Blank text also matches here, because a failed lookup returns
+	// "". The lookup's error is then returned.
 	if unit == typed {
 		query.Report.Charged = unit
 		return district, errmap.AsInvalid(unitErr)
 	}
 
-	// Officers are searched even if a unit was found, because the id of an officer may also be the title of a unit.
+	// Search the officers even if a unit was found, because an officer's id may equal a unit's title.
 	officersDistrict, officer, officerErr := l.resolveOfficerIn(ctx, district, typed)
 	fitsNoUnit := errors.Is(unitErr, errs.ErrNotFound)
 	fitsNoOfficer := errors.Is(officerErr, errs.ErrNotFound)
-	// The text means an officer if it is their id. If it fits no unit, any result for officers but "not found" stands,
-	// such as the error for an ambiguous name. Otherwise the unit stands, or the error of looking for it.
+	// The text means an officer if it is exactly that officer's id. If no unit matches, use any result of the officer
+	// search except "not found", including an error for an ambiguous name. Otherwise use the result of the unit search.
 	meansOfficer := officer == typed || (fitsNoUnit && !fitsNoOfficer)
 	if !meansOfficer {
 		query.Report.Charged = unit
@@ -150,7 +162,7 @@ func (l *Lister) resolveCharged(ctx context.Context, district string, query *vie
 		return "", officerErr
 	}
 
-	if query.Report.OverrunIn == "" { // only a unit has counts of cases
+	if query.Report.OverrunIn == "" { // reports count cases only per unit, so an officer requires OverrunIn
 		return "", errs.New(errs.ErrInvalid, "a report filter was given without the period to which it applies; add the period")
 	}
 
@@ -158,8 +170,8 @@ func (l *Lister) resolveCharged(ctx context.Context, district string, query *vie
 	return officersDistrict, l.rights.Check(ctx, auth.OpWorkLog, officersDistrict, officer)
 }
 
-// resolveOfficerIn finds an officer in the district to which the scope or another filter has narrowed a list. For ""
-// it finds their district too.
+// resolveOfficerIn returns the district and the id of an officer, given an id or a name that a user has typed. The
+// listed parameter is the district to search. If it is empty, the officer's district is looked up too.
 func (l *Lister) resolveOfficerIn(ctx context.Context, listed, typed string) (district, officer string, err error) {
 	if listed == "" {
 		return l.find.ResolveOfficer(ctx, typed)
@@ -168,21 +180,23 @@ func (l *Lister) resolveOfficerIn(ctx context.Context, listed, typed string) (di
 	return listed, officer, err
 }
 
-// checkSearchable returns an ErrInvalid unless a version of a procedure, or for "" of any, makes a field searchable.
+// checkSearchable returns ErrInvalid unless some published version of the procedure declares the field with "search:
+// true". If procedure is empty, a version of any procedure is enough.
 func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) error {
-	// Compile only the versions whose text mentions the field: a whole catalogue would take seconds.
+	// Compile only the versions whose source mentions the field, because compiling a whole catalogue would take
+	// seconds.
 	candidates, err := l.Node.Machines.Mentioning(ctx, "search", field, procedure)
 	if err != nil {
 		return errmap.Wrap(err)
 	}
 
-	// The latest published come first, because they are the likeliest to declare the field, and one is enough.
+	// Try the newest versions first, because they are the most likely to declare the field.
 	for _, rulesHash := range slices.Backward(candidates) {
 		m, err := l.Node.Machines.Get(ctx, rulesHash)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		// A candidate only mentions the names in its text, so it may be a version of another procedure.
+		// A candidate's source only mentions the procedure's name, so it may be a version of another procedure.
 		if procedure != "" && m.Name != procedure {
 			continue
 		}
@@ -198,8 +212,9 @@ func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) e
 	}
 }
 
-// ConfineQuery narrows a query to what the caller may list, if that is a service. It returns ErrDenied if a service
-// without an officer uses a filter that needs one or, as a worker, names none of its own tasks.
+// ConfineQuery checks the list query of a worker, an external program that does automated tasks and acts for no
+// officer. It returns ErrDenied unless query.Task is one of the worker's own tasks and the query uses only the filters
+// that workers may use. For any other caller it returns nil. It does not modify query.
 func (l *Lister) ConfineQuery(query *view.Query) error {
 	who := l.Who
 	if !who.IsOutsider() {
@@ -216,7 +231,9 @@ func (l *Lister) ConfineQuery(query *view.Query) error {
 	return nil
 }
 
-// needsOfficer reports whether a query has a field that a service may set only when it acts for an officer.
+// needsOfficer reports whether a list query uses an option that is reserved for officers, such as a text search or a
+// filter by staff. An external program may use these options only when it acts for an officer. On its own, it may list
+// only the cases that wait for its automated tasks.
 func needsOfficer(q *view.Query) bool {
 	picksCases := q.Text != "" || q.IDs != nil || len(q.Values) > 0 || q.Report.Sample != nil
 	namesPeople := q.Mine != "" || q.Officer != "" || q.Report.Worker != "" || q.Report.Unassigned
@@ -228,7 +245,7 @@ func needsOfficer(q *view.Query) bool {
 	return picksCases || namesStaff || asksForFindings || asksForExtras
 }
 
-// parseQuery validates the query, and parses its order and cursor.
+// parseQuery validates the query, and parses its sort order, periods and pagination cursor into the fields of b.
 func (b *builder) parseQuery() error {
 	if err := b.parseOrder(); err != nil {
 		return err
@@ -252,11 +269,12 @@ func (b *builder) parseQuery() error {
 	return nil
 }
 
-// parseOrder fills in the default of Query.Order, and translates the order for the store.
+// parseOrder sets b.order and b.descending from Query.Order. If Query.Order is empty, parseOrder first sets it to a
+// default that suits the query.
 func (b *builder) parseOrder() error {
 	query := b.query
-	// A worklist begins with what must be done first, and a search with the newest cases, which are usually the ones
-	// that are looked for.
+	// A worklist starts with the most urgent case. A search starts with the newest case, which is usually the case that
+	// the user wants.
 	if query.Order == "" {
 		switch {
 		case query.Mine != "":
@@ -268,7 +286,8 @@ func (b *builder) parseOrder() error {
 		}
 	}
 	if query.Order == view.ByUrgency {
-		// The store cannot sort by urgency. collectPastDeadline loads the cases for which the two orders differ.
+		// The store cannot sort by urgency, so sort by due date. collectPastDeadline loads the cases for which the two
+		// orders differ.
 		b.order = store.ByDue
 		return nil
 	}
@@ -289,7 +308,8 @@ func (b *builder) parseOrder() error {
 	return nil
 }
 
-// checkFilters returns an ErrInvalid for a mistake that would otherwise give a misleading list.
+// checkFilters returns ErrInvalid if a query has contradictory filters or an invalid value. Such a mistake would
+// otherwise produce a misleading list without any error.
 func checkFilters(q *view.Query) error {
 	isSearch := q.Text != "" || q.IDs != nil
 	if q.Mine != "" && isSearch {

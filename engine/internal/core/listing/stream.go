@@ -13,17 +13,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// summaryStream reads the summaries of one district page by page.
+// summaryStream reads one district's matching cases in list order, page by page. It reads only their summaries (the
+// index rows that the store keeps for cases), so that a list can merge several streams and load just the cases that it
+// returns.
 type summaryStream struct {
 	store.SummaryQuery
-	loaded    map[uuid.UUID]bool        // cases to skip, because they were loaded
-	workload  *workload                 // nil unless the query has Mine
+	loaded    map[uuid.UUID]bool        // cases to skip, because the list has already loaded them
+	workload  *workload                 // nil unless Query.Mine is set
 	matches   func(*store.Summary) bool // the filters that the store cannot apply
-	positions []position                // read, and not yet merged
+	positions []position                // the cases that have been read, but not yet merged into the list
 	more      bool                      // the store may have another page
 }
 
-// includes reports whether the stream yields the case of a summary.
+// includes reports whether the stream should yield the case with this summary. It applies the filters that the store
+// cannot apply, and skips cases that are already loaded.
 func (s *summaryStream) includes(summary *store.Summary) bool {
 	if s.loaded[summary.Case] || !s.matches(summary) {
 		return false
@@ -31,8 +34,8 @@ func (s *summaryStream) includes(summary *store.Summary) bool {
 	return s.workload == nil || s.workload.mayInclude(summary)
 }
 
-// fill reads pages until the stream has a position or the store has no more. It may take several, because includes can
-// reject a whole page.
+// fill makes sure that s.positions is not empty, unless the store has no more cases. It may read several pages, because
+// the stream's own filters can reject a whole page.
 func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 	for len(s.positions) == 0 && s.more {
 		page, err := from.Summaries(ctx, s.SummaryQuery)
@@ -48,14 +51,16 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 			}
 		}
 
-		// A page that is not full is the last. The pages grow, so that a filter that rejects much needs few queries.
+		// A page that is not full is the last. Double the page size, so that a filter that rejects most cases needs few
+		// queries.
 		s.more = len(page) == s.Limit
 		s.Limit = min(2*s.Limit, snapshot.PageSize)
 	}
 	return nil
 }
 
-// addStream adds a stream of a district's summaries that skips the loaded cases.
+// addStream adds to the list, and returns, a stream that reads a district's matching cases page by page. The stream
+// skips the cases that are marked in the loaded map.
 func (b *builder) addStream(district string, loaded map[uuid.UUID]bool) *summaryStream {
 	stream := &summaryStream{
 		SummaryQuery: b.summaryQuery(district),
@@ -67,9 +72,12 @@ func (b *builder) addStream(district string, loaded map[uuid.UUID]bool) *summary
 	return stream
 }
 
-// separateEnded gives the ended cases of a stream a stream of their own, if they must be read in another way than the
-// open ones. That is so in the order by due date, because the store's index for it has only the open cases, and for a
-// period that rules out only ended cases.
+// separateEnded splits a stream of cases into two streams, one for open cases and one for ended cases, if the store can
+// read them more efficiently that way. There are two such situations:
+//
+//   - The list is sorted by due date. The store's index of due dates covers only open cases.
+//   - The query has a reporting period whose dates can exclude ended cases, but not open ones. separateEnded then adds
+//     those dates to the filter for the ended cases.
 func (b *builder) separateEnded(stream *summaryStream) {
 	periods := b.lastingPeriods()
 	ended := stream
@@ -87,8 +95,9 @@ func (b *builder) separateEnded(stream *summaryStream) {
 	}
 }
 
-// summaryQuery translates the query for the summaries of a district. The result may select more than the query does,
-// because merge checks each case again.
+// summaryQuery converts the list's query into a store query for the case summaries (index rows) of one district. The
+// result may select too many cases, because the store cannot apply every filter. The merge method checks each case
+// again.
 func (b *builder) summaryQuery(district string) store.SummaryQuery {
 	query := b.query
 	filter := store.SummaryQuery{
@@ -105,10 +114,10 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		Search:     b.search,
 		Order:      b.order,
 		Descending: b.descending,
-		Limit:      b.batchSize()/b.logCount + 1, // this log's share of a batch
+		Limit:      b.batchSize()/b.logCount + 1, // this district's share of a batch
 	}
 
-	// These filters match only open cases, so they need not read the ended ones.
+	// These filters match only open cases, so the store need not read the ended ones.
 	asksForOpen := query.Open || query.Report.Pending || query.Suspended
 	asksForUnfinishedWork := query.Report.FollowUp || query.Report.Looping || query.Task != ""
 	asksForLate := query.ResultOverdue || query.Report.StepLate
@@ -120,37 +129,41 @@ func (b *builder) summaryQuery(district string) store.SummaryQuery {
 		filter.Status = store.Ended
 	}
 	if filter.Outcome == string(procedure.Cancelled) {
-		filter.Outcome = "" // a voided case may be stored as uncounted, which matchesSummary lets pass too
+		filter.Outcome = "" // a voided case may be stored with the outcome store.Uncounted; matchesSummary accepts both
 	}
 
-	// A summary has one time from which an office is late, whether with the step or with the result, so it serves all
-	// these filters. An ended case has no such time.
+	// A summary stores a single time from which the case is late, whether for the step or for the result, so one
+	// condition serves all these filters. An ended case has no such time.
 	if query.AnyOverdue || asksForLate {
 		filter.Late = b.At
 	}
-	// Each of these periods rules out some cases by their dates, if the query names it. The other periods can rule out
-	// only ended cases; see separateEnded.
+	// These period filters let the store skip both open and ended cases by date. With the other period filters, it can
+	// skip only ended cases; see separateEnded.
 	for _, p := range []period{b.onTimeIn, b.missedIn, b.overrunIn} {
 		p.narrow(&filter)
 	}
 
-	// In the order by urgency, overdue cases come before all that a stream yields. If the previous page ended with one
-	// of them, the stream starts at its beginning.
+	// Resume the stream after the last case of the previous page. If that case was overdue, start from the beginning
+	// instead. When sorting by urgency, overdue cases are loaded separately and come first, so no case of the stream
+	// has been listed yet.
 	if b.after != nil && !b.after.isOverdue {
 		filter.After = b.pageKey(*b.after, district)
 	}
 	return filter
 }
 
-// collectPastDeadline takes the cases that have passed a deadline out of a stream, and loads them, because a summary
-// does not say which deadline that was. For the cases that remain, the orders by urgency and by due date are the same.
+// collectPastDeadline prepares a stream of cases for sorting by urgency. The store can sort only by due date, which
+// gives the right order for cases that have missed no deadline. The urgency of the other cases depends on which
+// deadline they missed. collectPastDeadline removes those cases from the stream, and loads them into b.loaded to be
+// sorted there.
 func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream) error {
 	if stream.Status == store.Ended { // the summary of an ended case has no deadline
 		return nil
 	}
 
-	// Neither query finds all of them. The first also finds a case that has missed only the district's own target,
-	// which makes nobody late. The second also finds a late case that is suspended, and so has no due date.
+	// Both queries are needed. A district may set itself a target date before the legal due date. Missing the target
+	// does not make a case late, so only pastDue finds such a case. A suspended case has no due date, so only late
+	// finds it.
 	pastDue := stream.SummaryQuery
 	pastDue.Due.Until = calendar.Earliest(pastDue.Due.Until, b.At)
 	late := stream.SummaryQuery
@@ -174,7 +187,7 @@ func (b *builder) collectPastDeadline(ctx context.Context, stream *summaryStream
 	if err := b.collectByID(ctx, stream.District, ids); err != nil {
 		return err
 	}
-	// In a work list, these cases must still pass the test of the workload, as they would have in the stream.
+	// In a worklist, these cases must still be checked against the workload, as they would have been in the stream.
 	for i := firstNew; i < len(b.loaded); i++ {
 		b.loaded[i].workload = stream.workload
 	}

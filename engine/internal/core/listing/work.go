@@ -21,9 +21,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// collectWork collects the work of the officer Query.Mine in a district. The cases are read through the summaries, unit
-// by unit. Three kinds are loaded up front: those whose summaries are out of date; those from casesAwaitingAnswer,
-// which may have ended or be held by others; and the open confidential ones.
+// collectWork gathers a district's candidate cases for the worklist of the officer named by Query.Mine. Most cases are
+// read page by page from their summaries (the store's index rows). Three kinds are loaded at once, because their
+// summaries cannot tell whose work they are:
+//
+//   - cases whose summaries are out of date;
+//   - cases in which the officer may have to give an explanation or confirm a correction, whoever the assignee is;
+//   - open confidential cases.
 func (b *builder) collectWork(ctx context.Context, district string) error {
 	described, err := b.District(ctx, district)
 	if err != nil {
@@ -70,8 +74,10 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 	return nil
 }
 
-// keepLoadedWork removes those loaded cases of a district that are not part of a workload. It first notes in which
-// cases the officer may confirm a correction or admit a reader, because either makes a case their work.
+// keepLoadedWork filters b.loaded, and removes the given district's cases unless they belong on the officer's worklist.
+//
+// Two tasks can put a case on the worklist whoever its assignee is: confirming a correction, and granting somebody
+// access to a confidential case. keepLoadedWork first records whether the officer has either task in each case.
 func (b *builder) keepLoadedWork(work *workload, district string) {
 	for _, item := range b.loaded {
 		own := item.Case
@@ -86,8 +92,9 @@ func (b *builder) keepLoadedWork(work *workload, district string) {
 	})
 }
 
-// addOpenConfidential adds the open confidential cases of a district's log to a set. Any of them may wait for a reader
-// to be admitted, which changes with the organisation and so is in no summary.
+// addOpenConfidential adds the ids of a district's open confidential cases to ids, so that a worklist loads them. Such
+// a case may be stuck until the officer grants somebody access to it. That depends on the current staff, so it cannot
+// be seen from the case's stored summary.
 func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.District, ids map[uuid.UUID]bool) error {
 	names, err := b.Node.Machines.Confidential(ctx)
 	if err != nil {
@@ -96,8 +103,9 @@ func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.D
 
 	org := district.Organisation()
 	for _, name := range names {
-		// Skip the procedures that the district has never run, to save a query for each. An opinion is the exception if
-		// other districts may ask this one: its case is opened here, under a procedure that the asking district runs.
+		// Skip the procedures that the district has never run, to save a query for each. Do not skip a request for an
+		// opinion if other districts may ask this one. Such a case is opened here, under a procedure that the asking
+		// district runs.
 		adoptedName, opinion := procedure.SplitRequest(name)
 		mayBeAsked := opinion != "" && (org.Province() != "" || len(org.Answers()) > 0)
 		if !mayBeAsked && len(district.ConfigLog.Timeline.Versions(adoptedName)) == 0 {
@@ -115,18 +123,21 @@ func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.D
 	return nil
 }
 
-// workload decides which cases are the work of an officer.
+// workload decides which cases of a district belong on one officer's worklist, and why.
 type workload struct {
 	org    *organisation.View
 	names  *presenter.Names
 	now    time.Time
-	people []string           // the officer, then those they stand in for
-	units  []string           // where any of these people has a post
-	admits map[string]bool    // by id, the cases whose holder lacks a reader whom the officer may admit
+	people []string // the officer, followed by the colleagues for whom the officer is substituting
+	units  []string // the units in which any of the people works or is in charge
+	// admits marks, by case id, the confidential cases that are stuck until somebody is given access. It marks only
+	// those to which the officer may grant access.
+	admits map[string]bool
 	asked  map[uuid.UUID]bool // the result of casesAwaitingAnswer
 }
 
-// newWorkload returns the workload of an officer in a district. Its fields admits and asked are still to be filled.
+// newWorkload returns a workload, which decides which cases of a district belong on the officer's worklist at the given
+// time. Its admits and asked maps depend on the cases, and must be filled in before use.
 func newWorkload(district *presenter.District, officer string, now time.Time) *workload {
 	org := district.Organisation()
 	w := &workload{
@@ -146,52 +157,57 @@ func newWorkload(district *presenter.District, officer string, now time.Time) *w
 	return w
 }
 
-// mayInclude reports whether the case of a summary can be part of the work. It does not ask whether a
-// colleague's case is locked.
+// mayInclude is a cheap test of whether a case may belong on the officer's worklist, judging only by its summary (its
+// index row in the store). If it returns true, the case must still be checked with includes.
 func (w *workload) mayInclude(summary *store.Summary) bool {
 	isUnclaimed := summary.Officer == ""
 	if isUnclaimed || slices.Contains(w.people, summary.Officer) || !w.org.IsCovered(summary.Officer, w.now) {
 		return true
 	}
 
-	// A colleague has it. It may not be locked, and then others of the unit may take it over.
+	// The case is assigned to a colleague. Others in the unit may take it over unless it is locked to that colleague,
+	// which is checked later.
 	unit := w.org.Unit(summary.Unit)
 	return unit != nil && slices.ContainsFunc(w.people, unit.ListsOfficer)
 }
 
-// hasRole reports whether any of the people has a role in a unit.
+// hasRole reports whether the officer, or anybody for whom the officer is substituting, has the role in the unit.
 func (w *workload) hasRole(unit, role string) bool {
 	return slices.ContainsFunc(w.people, func(p string) bool { return w.org.HasRole(p, unit, role) })
 }
 
-// leads reports whether any of the people assigns the work of a unit.
+// leads reports whether the officer, or anybody for whom the officer is substituting, is in charge of assigning the
+// unit's cases.
 func (w *workload) leads(unit string) bool {
 	return slices.ContainsFunc(w.people, func(p string) bool { return w.org.IsInCharge(p, unit, w.now) })
 }
 
-// confirms reports whether a correction of the case waits for any of the people.
+// confirms reports whether a correction to the case is waiting for the officer to confirm it, either personally or as a
+// substitute.
 func (w *workload) confirms(c *presenter.Case) bool {
 	heads := decider.Confirmers(c.Machine, c.ConfigLog.Timeline, c.File, w.now)
 	return slices.ContainsFunc(w.people, func(p string) bool { return slices.Contains(heads, p) })
 }
 
-// includes reports whether a case is part of the work, and sets its Why, For and Asked.
+// includes reports whether a case belongs on the officer's worklist. It also records the reason in item.View: Why gives
+// the kind of work, For names the colleague for whom the officer is substituting, and Asked says whether the officer
+// owes an explanation.
 func (w *workload) includes(item *Item) bool {
 	listed := item.View
 	listed.Asked = w.asked[uuid.MustParse(listed.ID)]
 
-	// A case is listed under the first reason that fits. Admitting a reader comes first, because it is needed whoever
-	// holds the case. Waiting comes before the ways of owning it, because there is then nothing to do yet.
+	// Use the first reason that fits. Granting access comes first, because it is needed whoever the assignee is.
+	// Waiting comes before the remaining reasons, because a waiting case needs no work yet.
 	owner := w.ownerOf(item)
 	var why view.WorkReason
 	switch {
-	case w.admits[listed.ID]: // the holder lacks a reader, and the officer may admit one
+	case w.admits[listed.ID]: // the confidential case is stuck until somebody gets access, which the officer may grant
 		why = view.WhyVacant
 	case owner == noOwner:
 		why = w.whyWithoutOwner(item)
 	case w.isWaiting(listed):
 		why = view.WhyWaiting
-	case owner > 0: // people[0] is the officer, and the others are those for whom they stand in
+	case owner > 0: // people[0] is the officer; the rest are those for whom the officer is substituting
 		why = view.WhySubstitute
 	case deref(deref(listed.Assignee).Officer) == "":
 		why = view.WhyUnclaimed
@@ -205,14 +221,19 @@ func (w *workload) includes(item *Item) bool {
 		listed.ForName = w.names.Officer(w.people[owner])
 	}
 
-	// WhyAsked is what remains if no other reason applies. It counts only if an answer or a confirmation is due.
+	// WhyAsked is the fallback if no other reason applies. It counts only if the officer owes an explanation or a
+	// confirmation.
 	return why != view.WhyAsked || listed.Asked || listed.Confirms
 }
 
-// noOwner is the result of ownerOf for a case that belongs to none of the people.
+// noOwner is the result of ownerOf for a case that none of workload.people holds or may claim.
 const noOwner = -1
 
-// ownerOf returns the index in w.people of the first person who has an open case, or has the role to claim it.
+// ownerOf finds out whose work a case is. The candidates are w.people: the officer, followed by the colleagues for whom
+// the officer is substituting. A case is a person's work if they hold it, or if it is unclaimed and they have the role
+// to claim it.
+//
+// ownerOf returns the index of the first such person. It returns noOwner if there is none, or if the case has ended.
 func (w *workload) ownerOf(item *Item) int {
 	assignee := deref(item.View.Assignee)
 	isOpen := item.View.Outcome == nil
@@ -233,24 +254,31 @@ func (w *workload) ownerOf(item *Item) int {
 	return noOwner
 }
 
-// whyWithoutOwner returns why a case that belongs to none of the people may still be their work. It returns WhyAsked
-// if there is no such reason.
+// whyWithoutOwner returns the reason to show a case on an officer's worklist although the officer neither holds it nor
+// may claim it. For example, a unit's head sees the cases of an officer who is on leave.
+//
+// If it finds no reason, it returns WhyAsked, which means that the officer owes an explanation or must confirm a
+// correction. whyWithoutOwner does not check that. workload.includes does, and drops the case if the officer owes
+// neither.
 func (w *workload) whyWithoutOwner(item *Item) view.WorkReason {
 	c := item.View
 	assignee := deref(c.Assignee)
 	officer := deref(assignee.Officer)
 	isOpen := c.Outcome == nil
 	awaitsClaim := isOpen && officer == "" && c.WaitsFor == nil && !c.Suspended
-	// A case that was returned or assigned automatically is not locked to its officer: the others in the role may take
-	// it over. While it waits there is nothing to do, so it then counts only if the officer is away without a
-	// substitute.
+	// A case that was returned or assigned automatically is not locked to its officer, so colleagues with the role may
+	// take it over. A waiting case needs no work, so list it only if its officer is away without a substitute.
 	isUnlocked := assignee.Returned || assignee.AutoAssigned
 	mayNeedTakeOver := isUnlocked && (!w.isWaiting(c) || !w.org.IsCovered(officer, w.now))
 
-	// Whoever leads the unit sees the cases that would otherwise lie unattended: nobody in the unit can claim the case,
-	// its officer is away without a substitute, or nobody has claimed it although it is in no state of waiting. The
-	// first two also hold for a leader who asked for this opinion, and who may still assign it. IsCovered is true for
-	// an unclaimed case. An ended case has no holder, and so no leader; isOpen just spells that out.
+	// Whoever is in charge of the unit sees the cases that would otherwise be left unattended:
+	//
+	//   - nobody in the unit can claim the case;
+	//   - its officer is away without a substitute;
+	//   - nobody has claimed the case, and it is not waiting.
+	//
+	// The case may be a request for an opinion that the head made personally. The first two reasons still apply then,
+	// because the head may assign the request to somebody else.
 	switch {
 	case assignee.Vacant && w.leads(assignee.Unit):
 		return view.WhyVacant
@@ -267,24 +295,31 @@ func (w *workload) whyWithoutOwner(item *Item) view.WorkReason {
 	}
 }
 
-// isWaiting reports whether a case is suspended, or waits for somebody else or for a date that has not come.
+// isWaiting reports whether c needs no work at present, because it is suspended, or is waiting for somebody else or for
+// a future date.
 func (w *workload) isWaiting(c *view.ListedCase) bool {
 	return c.Suspended || (c.WaitsFor != nil && !c.HasReachedDate(w.now))
 }
 
-// isOpinionAskedBy reports whether the case is an opinion that a person has asked for, and therefore cannot give.
+// isOpinionAskedBy reports whether the case is a request for an opinion, and person is one of those who asked for it.
+// Nobody may answer their own request.
 func (item *Item) isOpinionAskedBy(person string) bool {
 	return item.Case.File.IsAsker(person)
 }
 
-// endedCaseLifetime is how long after its last entry an ended case can be in a work list. Otherwise the questions that
-// nobody answers would fill the list year after year.
+// endedCaseLifetime is how long an ended case can stay on a worklist after its last entry. Without this limit, requests
+// for explanations that nobody answers would accumulate year after year.
 const endedCaseLifetime = 90 * 24 * time.Hour
 
-// casesAwaitingAnswer returns, as true, the cases with a leader's question that the officer must answer.
-// It adds as false the others whose summary shows a pending correction, because a summary does not say who may confirm
-// it. The summaries of the changed cases are out of date, so it reads their journals, and adds none of them as false.
-// Of the unchanged cases, it omits the ended ones that last changed more than endedCaseLifetime ago.
+// casesAwaitingAnswer finds the cases of a district that may need a response from the officer named by Query.Mine. The
+// result maps each such case to the kind of response:
+//
+//   - true: a head has asked the officer for an explanation;
+//   - false: a correction awaits confirmation, though perhaps not by this officer.
+//
+// It uses the store's index, and omits ended cases that last changed more than endedCaseLifetime ago. The changed
+// parameter lists the cases for which the index is out of date. Their journals are read instead, but are checked only
+// for explanations.
 func (b *builder) casesAwaitingAnswer(
 	ctx context.Context, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {
@@ -303,7 +338,8 @@ func (b *builder) casesAwaitingAnswer(
 		}
 	}
 
-	// A changed case needs no false entry for a pending correction, because collectWork loads it in any event.
+	// Read the journals of the changed cases. Their pending corrections need not be recorded here, because collectWork
+	// loads every changed case anyway, and checks it for corrections.
 	for page := range slices.Chunk(changed, snapshot.PageSize) {
 		keys := store.Keys(district, page)
 		if err := b.LoadWithRelatives(ctx, keys); err != nil {
@@ -324,10 +360,11 @@ func (b *builder) casesAwaitingAnswer(
 	return asked, nil
 }
 
-// mustAnswer reports whether a case has a leader's question that the officer Query.Mine must answer.
+// mustAnswer reports whether a head has asked the officer named by Query.Mine to explain something in the case, and is
+// still waiting for the answer.
 func (b *builder) mustAnswer(ctx context.Context, key store.Key) (bool, error) {
 	c, err := b.read.Case(ctx, key)
-	if errors.Is(err, store.ErrCorrupt) { // the list reports the case when it loads it
+	if errors.Is(err, store.ErrCorrupt) { // the list reports the damaged case later, when it loads the case
 		return false, nil
 	}
 	if err != nil {

@@ -24,9 +24,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Worklist returns the outline of an officer's work.
+// Worklist returns a compact list of all the cases that wait for an officer, most urgent first. The web interface uses
+// it to count and group the cases without loading each one. Worklist returns ErrInvalid if officer is "", or if the
+// caller is an external program.
 func (l *Lister) Worklist(ctx context.Context, district, officer string) (view.Worklist, error) {
-	if officer == "" || l.Who.Service != nil { // a service may not see every case that the node remembers
+	if officer == "" || l.Who.Service != nil { // the cached index is not filtered by what a service may see
 		return view.Worklist{}, errs.New(errs.ErrInvalid, "a worklist is available only for an officer, not for a service")
 	}
 
@@ -46,7 +48,8 @@ func (l *Lister) Worklist(ctx context.Context, district, officer string) (view.W
 	return doc, err
 }
 
-// newWorklistCase outlines a case that is part of the work.
+// newWorklistCase returns the short form in which a case appears on an officer's worklist. Call workload.includes on
+// the item first, because that sets item.View.Why, the reason for listing the case.
 func newWorklistCase(item *Item, cal *calendar.Calendar, now time.Time) *view.WorklistCase {
 	c := item.View
 	return &view.WorklistCase{
@@ -56,36 +59,42 @@ func newWorklistCase(item *Item, cal *calendar.Calendar, now time.Time) *view.Wo
 	}
 }
 
-// workIndex is what a node remembers of a log, so that it need not read the summaries for every request. Each
-// use checks it against the head of the log, so it does not matter which node has made a change.
+// workIndex caches the summaries (the store's index rows) of one district's open cases, so that building a worklist
+// need not read them all for every request. Before each use, renewIndex checks the cache against the store, so changes
+// by other engines are noticed too.
 type workIndex struct {
 	mu     sync.Mutex
-	head   store.District // as it was when the summaries were read
+	head   store.District // the state of the district's log when the summaries were read
 	readAt time.Time
-	away   map[string]time.Time // until when each officer was on leave at the last use
-	open   []*indexedCase       // without the confidential ones, which a work list always loads
-	recent []store.Summary      // of the latest openings
+	away   map[string]time.Time // the end of each officer's leave, as of the last use
+	open   []*indexedCase       // excludes confidential cases, which a worklist always loads
+	recent []store.Summary      // the summaries of the most recently opened cases
 }
 
-// indexedCase is an open case. All but its summary is added when an outline first needs it.
+// indexedCase is an open case in a [workIndex]. Only summary is set at first. The other fields are filled in when a
+// worklist first needs them.
 type indexedCase struct {
 	summary  store.Summary
 	worklist *record.WorklistRow
 	number   string
-	// goesTo says, by district and officer, whether a head has a finding of the case to follow up.
+	// goesTo caches whether the case has a finding that a unit head must follow up. The key is the head's district and
+	// officer id.
 	goesTo map[[2]string]bool
 }
 
-// The procedures of a district are counted in its latest openings.
+// These limits define the recent cases from which a worklist works out a district's most used procedures. They are the
+// newest recentCases cases, going back at most recentDays days.
 const (
 	recentCases = 100
 	recentDays  = 30
 )
 
-// indexGeneration bounds the cases in all indexes of a node to about twice as many.
+// indexGeneration sets the size of the cache of work indexes. All the indexes of one engine together hold at most about
+// twice this number of cases.
 const indexGeneration = 50_000
 
-// workIndexes returns the indexes of the logs whose work was asked for last.
+// workIndexes returns the engine's cache of each district's open cases, from which worklists are built. It is keyed by
+// district. A query about the past gets a new, empty cache, because the shared one describes the present.
 func (b *builder) workIndexes() *cache.Recent[string, *workIndex] {
 	if b.IsPast {
 		return cache.NewRecent[string, *workIndex](indexGeneration)
@@ -100,7 +109,11 @@ func (b *builder) workIndexes() *cache.Recent[string, *workIndex] {
 	return indexes
 }
 
-// worklistLog counts the cases of a log, and outlines those that were not loaded up front.
+// worklistLog adds one district's cases and counts to the officer's worklist, b.worklist. It takes the open cases from
+// a cache, so that few journals need to be read.
+//
+// The upFront set holds the ids of the cases that are already in b.loaded. worklistLog includes those cases in the
+// counts, but leaves it to [Lister.Worklist] to list them. Any further cases that it has to load are added to the set.
 func (b *builder) worklistLog(
 	ctx context.Context, district *presenter.District, work *workload, upFront map[uuid.UUID]bool,
 ) error {
@@ -138,7 +151,9 @@ func (b *builder) worklistLog(
 	return b.countLoaded(ctx, log, work)
 }
 
-// renewIndex reads the summaries again if they may have changed, and forgets the cases whose summaries have.
+// renewIndex brings a district's cached index of open cases up to date. It reads the case summaries from the store
+// again only if they may have changed. Data cached about a case is discarded if its summary has changed. The caller
+// must hold index.mu.
 func (b *builder) renewIndex(ctx context.Context, index *workIndex, log string) error {
 	heads, err := b.Store.Districts(ctx, log)
 	if err != nil {
@@ -149,8 +164,9 @@ func (b *builder) renewIndex(ctx context.Context, index *workIndex, log string) 
 	}
 	head := heads[0]
 
-	// A renewal can add a finding to a summary without moving the cursor. The head shows nearly every renewal, and
-	// the limit of a minute covers the others.
+	// Skip the read if head, the store's record of the district's progress, is unchanged. Its Summarised field advances
+	// when new entries are summarised. Summaries are also recomputed periodically without new entries. Renewed and
+	// NextRenewal reveal nearly all such changes, and reading again after a minute catches the rest.
 	hasSameConfigLog := head.ConfigLog == index.head.ConfigLog
 	mayBeRenewed := head.Renewed != index.head.Renewed || !head.NextRenewal.Equal(index.head.NextRenewal) ||
 		b.At.Sub(index.readAt).Abs() >= time.Minute
@@ -195,7 +211,10 @@ func (b *builder) renewIndex(ctx context.Context, index *workIndex, log string) 
 	return nil
 }
 
-// noteLeave forgets to whom the findings go if a leave has begun or ended, which may be at any hour.
+// noteLeave keeps the index correct when officers go on leave or return. The index caches which head must follow up
+// each case's findings (detected delays or buck-passing), and that depends on who is away. Leave can begin or end
+// without any change in the store, so noteLeave compares it with the previous call, and clears those answers if it
+// differs. index.mu must be held.
 func (index *workIndex) noteLeave(org *organisation.View, now time.Time) {
 	away := map[string]time.Time{}
 	for _, officer := range org.People() {
@@ -211,8 +230,12 @@ func (index *workIndex) noteLeave(org *organisation.View, now time.Time) {
 	}
 }
 
-// decodeOutlines decodes the outlines of the cases in the officer's units. It loads a case that has none, and adds it
-// to upFront. That happens after an upgrade, while the index still has a summary that has since been computed again.
+// decodeOutlines prepares the cached open cases of the officer's units for a worklist. Each case's stored summary
+// contains an outline: the few details that a worklist shows, encoded as JSON. decodeOutlines decodes the outline into
+// the case's worklist field.
+//
+// The upFront set holds the cases that are already loaded, which are skipped. If a summary has no usable outline, as
+// after an upgrade, the case is loaded instead and added to that set.
 func (b *builder) decodeOutlines(
 	ctx context.Context, log string, work *workload, open []*indexedCase, upFront map[uuid.UUID]bool,
 ) error {
@@ -232,8 +255,11 @@ func (b *builder) decodeOutlines(
 	return b.collectByID(ctx, log, lacking)
 }
 
-// countFollowUps counts the cases with a finding that the caller has to follow up. A summary can only rule that out,
-// so the remaining cases are read once.
+// countFollowUps counts the open cases in which the caller, as the head of a unit, must follow up a finding (a detected
+// delay or buck-passing). It adds the count to b.worklist.FollowUps.
+//
+// Most cases can be ruled out by their stored summaries. The rest are loaded once, and the answer is cached in their
+// goesTo field.
 func (b *builder) countFollowUps(ctx context.Context, log string, work *workload, open []*indexedCase) error {
 	if !b.getsFindings(work.org) {
 		return nil
@@ -265,7 +291,9 @@ func (b *builder) countFollowUps(ctx context.Context, log string, work *workload
 	return nil
 }
 
-// readFindings notes for each case of a page whether a finding goes to the caller.
+// readFindings loads the given cases to see whether the calling officer must follow up any findings (detected delays or
+// buck-passing) in them. It caches each answer in the case's goesTo map. The caller parameter is the key for that map:
+// the officer's district and id.
 func (b *builder) readFindings(ctx context.Context, log string, caller [2]string, page []*indexedCase) error {
 	var keys []store.Key
 	for _, c := range page {
@@ -280,7 +308,7 @@ func (b *builder) readFindings(ctx context.Context, log string, caller [2]string
 	}
 
 	for i, item := range items {
-		if item.View == nil { // the case is damaged, and the response says so
+		if item.View == nil { // the case is damaged, which the response reports
 			continue
 		}
 		goesToCaller, err := b.addFollowUps(ctx, &item)
@@ -292,13 +320,14 @@ func (b *builder) readFindings(ctx context.Context, log string, caller [2]string
 	return nil
 }
 
-// worklistIndexed counts cases of the index, and adds those that are part of the work.
+// worklistIndexed adds to b.worklist those cached open cases that wait for the officer, without reading their journals.
+// It also counts how many cases are assigned to each person in the officer's units.
 func (b *builder) worklistIndexed(
 	ctx context.Context, district *presenter.District, work *workload, open []*indexedCase,
 ) error {
 	var keys []store.Key
 	unnumbered := map[*indexedCase]*view.WorklistCase{}
-	// One item stands for each case in turn.
+	// Reuse one item for all the cases.
 	item := &Item{View: new(view.ListedCase), Case: &presenter.Case{File: new(casefile.Case)}}
 	for _, c := range open {
 		if !slices.Contains(work.units, c.summary.Unit) {
@@ -318,7 +347,8 @@ func (b *builder) worklistIndexed(
 		}
 	}
 
-	// The store assigns a number, so it is in the row of a case, and neither in its journal nor in its summary.
+	// The store assigns case numbers, so a number is in neither the journal nor the summary. Read the numbers that are
+	// not cached yet.
 	numbers, err := b.Numbers(ctx, keys)
 	if err != nil {
 		return err
@@ -330,7 +360,8 @@ func (b *builder) worklistIndexed(
 	return nil
 }
 
-// fill sets those fields of an item that a workload and an outline read.
+// fill makes item describe the cached case c, without reading its journal. It sets only the fields that are needed to
+// put the case on a worklist. c.worklist must not be nil.
 func (c *indexedCase) fill(item *Item, org *organisation.View) {
 	worklist := c.worklist
 	file := item.Case.File
@@ -360,7 +391,9 @@ func (c *indexedCase) fill(item *Item, org *organisation.View) {
 	*item.View = view.ListedCase{Case: listed, Queue: view.Queue(worklist.Queue)}
 }
 
-// countLoaded counts the cases of a log that were loaded up front.
+// countLoaded adds one district's cases in b.loaded to the totals that an officer's worklist shows. These totals are
+// the cases per assignee, the recent applications, and the cases with problems to follow up. The log parameter is the
+// district's id. The district's other cases are not loaded, and are counted separately from a cache.
 func (b *builder) countLoaded(ctx context.Context, log string, work *workload) error {
 	var open []Item
 	for _, item := range b.loaded {
@@ -380,14 +413,16 @@ func (b *builder) countLoaded(ctx context.Context, log string, work *workload) e
 	})
 }
 
-// countHeld adds a case to the load of its holder, unless it waits.
+// countHeld adds c to the worklist's count of cases per assignee. It skips c if the case is waiting, or is not assigned
+// to one of the officer's units.
 func (b *builder) countHeld(c *view.Case, work *workload) {
 	if c.Assignee != nil && c.WaitsFor == nil && slices.Contains(work.units, c.Assignee.Unit) {
 		b.worklist.Held[[2]string{c.Assignee.Unit, deref(c.Assignee.Officer)}]++
 	}
 }
 
-// countReceived counts an opening if it is recent. A child case was not received at the counter.
+// countReceived adds a case to the worklist's count of recent applications per procedure. It skips old cases. It also
+// skips child cases, which are opened by another case and not by an applicant.
 func (b *builder) countReceived(procedure string, opened time.Time, isChild bool) {
 	if !isChild && b.At.Sub(opened) <= recentDays*24*time.Hour {
 		b.worklist.Received[procedure]++

@@ -19,24 +19,26 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Finder looks things up for one call.
+// Finder converts case numbers and typed names, such as those of officers, into ids. A Finder serves one API call.
 type Finder struct {
 	*snapshot.Snapshot
-	// IsResolving says that a person has typed what is looked up, whatever the caller's channel.
+	// IsResolving means that a person typed the text being looked up, even if the call came through a program. A person
+	// may abbreviate case numbers.
 	IsResolving bool
 
 	rights *authz.Checker
 }
 
-// New returns the finder of a call.
+// New returns a Finder for one API call. It reads from s, and uses rights to hide what the caller may not see.
 func New(s *snapshot.Snapshot, rights *authz.Checker) Finder {
 	return Finder{Snapshot: s, rights: rights}
 }
 
-// Case returns the case that ref names, and checks the right to perform op on it. A case that the caller may not see
-// gives the same error as one that does not exist.
+// Case finds the case that ref names, and checks that the caller may perform op on it. The ref is a case's id, its
+// number, or the key that a client chose when opening it. A person may also give just the end of a number.
 //
-// A ref is an id, a number or a key. Some callers may shorten it. An ambiguous ref is an ErrInvalid.
+// A case that the caller may not see gives the same error as a case that does not exist. If ref matches several cases,
+// Case returns ErrInvalid.
 func (f *Finder) Case(ctx context.Context, ref string, op auth.Operation) (store.Key, error) {
 	ref = strings.TrimSpace(ref)
 	matches, err := f.bestMatches(ctx, ref)
@@ -53,7 +55,8 @@ func (f *Finder) Case(ctx context.Context, ref string, op auth.Operation) (store
 		return store.Key{}, f.ambiguousCase(ctx, ref, matches)
 	}
 
-	// A receiving desk need not have a post in the case's district, so the search above may miss what it took in.
+	// A desk can take in applications for a district in which its officers have no other access. The search above
+	// misses those cases.
 	takenIn, err := f.casesTakenIn(ctx, ref, op)
 	if err != nil {
 		return store.Key{}, err
@@ -68,8 +71,11 @@ func (f *Finder) Case(ctx context.Context, ref string, op auth.Operation) (store
 	}
 }
 
-// bestMatches tries the ways of reading ref from the most exact to the least, and returns the first visible cases that
-// it finds. Each way is tried in the scope's district and then, unless the scope is confined, in all districts.
+// bestMatches returns the cases that best match ref, the text by which the caller has named a case. It omits cases that
+// the caller may not see. It tries exact matches on id, number and client-chosen key first, and abbreviations last. The
+// first attempt that finds anything wins.
+//
+// Each attempt searches the district that the call is about, and then all districts unless f.IsConfined is set.
 func (f *Finder) bestMatches(ctx context.Context, ref string) ([]store.Key, error) {
 	const allDistricts = ""
 	scopes := []string{f.Within}
@@ -77,7 +83,7 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]store.Key, erro
 		scopes = append(scopes, allDistricts)
 	}
 
-	// An id, a number and a key count as one way, so that a key in the scope's district wins over a number in another.
+	// Try id, number and key together, so that a key in the requested district wins over a number in another district.
 	for _, scope := range scopes {
 		matches, err := f.visibleMatches(ctx, firstOf(f.casesByID, f.casesByNumber, f.casesByKeyIn(scope)), ref, scope)
 		if err != nil {
@@ -88,9 +94,9 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]store.Key, erro
 		}
 	}
 
-	// childrenByNumber comes after them, because it looks for the parent in every district.
+	// childrenByNumber comes later, because it looks for the parent in every district.
 	finders := []caseFinder{f.childrenByNumber}
-	firstPartial := len(finders) // from here on, a finder takes ref as only a part of a number or id
+	firstPartial := len(finders) // the finders from here on treat ref as part of a number or id
 	finders = append(finders, f.casesByAbbreviation)
 	// casesByPartialID reads every row, which is too costly to offer to officers or programs.
 	if f.IsOperator && f.isTyped() {
@@ -104,8 +110,8 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]store.Key, erro
 				return nil, err
 			}
 
-			// A partial ref may also fit a case of a district that does not answer. A single match could then be the
-			// wrong case, so the look-up fails instead.
+			// A partial ref might also match a case in an unreachable district. A single match could then be the wrong
+			// case, so fail instead.
 			if i >= firstPartial && scope == allDistricts {
 				if err := f.UnlessMissing(); err != nil {
 					return nil, err
@@ -119,7 +125,8 @@ func (f *Finder) bestMatches(ctx context.Context, ref string) ([]store.Key, erro
 	return nil, nil
 }
 
-// isTyped reports whether a person typed the refs of a call.
+// isTyped reports whether a person, rather than a program, supplied the text that is being looked up. Lookups are more
+// lenient for a person, who may abbreviate a case number, for example.
 func (f *Finder) isTyped() bool {
 	if f.IsResolving {
 		return true
@@ -128,14 +135,16 @@ func (f *Finder) isTyped() bool {
 	return isInteractive && f.Who.Service == nil
 }
 
-// logLister returns the logs to search. It is a function because listing them may read the store, which a finder
-// avoids if the ref does not have its form.
+// logLister returns the ids of the districts whose cases are to be searched. It is a function because listing them may
+// read the store. A caseFinder avoids that read if the text is obviously not of the form that it handles.
 type logLister func() ([]string, error)
 
-// caseFinder returns the cases that a ref names in some logs, if it is read in one way.
+// caseFinder is one way to look up a case, such as by id or by number. It returns the cases that match ref in the
+// listed districts. Finding none is not an error.
 type caseFinder func(ctx context.Context, ref string, logs logLister) ([]store.Key, error)
 
-// firstOf returns a finder that tries several, until one finds something.
+// firstOf returns a caseFinder that tries the given finders in order, and stops at the first that finds a case or
+// fails.
 func firstOf(finders ...caseFinder) caseFinder {
 	return func(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 		for _, find := range finders {
@@ -151,8 +160,8 @@ func firstOf(finders ...caseFinder) caseFinder {
 	}
 }
 
-// visibleMatches returns the cases that a finder finds in a district, or in all districts for "", as far as the
-// caller may see them.
+// visibleMatches calls find to look up ref, and returns only the matches that the caller may see. It searches the given
+// district, or all districts if district is "".
 func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, district string) ([]store.Key, error) {
 	logs := func() ([]string, error) { return f.LogsInScope(ctx, f.ForLookup(), district) }
 	matches, err := find(ctx, ref, logs)
@@ -170,8 +179,8 @@ func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, distr
 			continue
 		}
 
-		// A case can be hidden even from somebody who sees its district. Hides may read the case and find it
-		// damaged; the error then gets the case's number, if the caller may learn it.
+		// A case can be hidden even from somebody who may see its district. If Hides finds the case damaged,
+		// NameDamaged adds the case's number to the error, provided that the caller may learn it.
 		isHidden, err := f.rights.Hides(ctx, found)
 		if err != nil {
 			return nil, f.rights.NameDamaged(ctx, err)
@@ -183,7 +192,8 @@ func (f *Finder) visibleMatches(ctx context.Context, find caseFinder, ref, distr
 	return visible, nil
 }
 
-// casesByID finds the cases whose whole id is ref.
+// casesByID returns the cases whose full id is ref, among the districts that logs lists. It returns nil if ref is not a
+// UUID.
 func (f *Finder) casesByID(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	id, err := uuid.Parse(ref)
 	if err != nil { // ref is not an id
@@ -197,8 +207,12 @@ func (f *Finder) casesByID(ctx context.Context, ref string, logs logLister) ([]s
 	return f.ExistingCases(ctx, names, func(string) uuid.UUID { return id })
 }
 
-// ExistingCases returns the case with the id that idIn gives, of each log that has one. It checks no right. If some
-// logs do not answer, it returns the cases of the others together with the error.
+// ExistingCases looks for a case by id in each district listed in logs, and returns the cases that exist. The idIn
+// function gives the id to try in each district, because an id that is derived from a client's key differs between
+// districts.
+//
+// ExistingCases does not check permissions. If some districts are unreachable, it returns the cases of the others
+// together with the error.
 func (f *Finder) ExistingCases(ctx context.Context, logs []string, idIn func(log string) uuid.UUID) ([]store.Key, error) {
 	source := f.ForLookup()
 	readRows := func(ctx context.Context, names []string) ([]store.Row, error) {
@@ -207,8 +221,8 @@ func (f *Finder) ExistingCases(ctx context.Context, logs []string, idIn func(log
 			keys[i] = store.Key{District: name, Case: idIn(name)}
 		}
 
-		// A query goes on to read the case, and keeps what it has loaded. With one candidate, that saves a read.
-		// A query about the past would save nothing, because it looks cases up in the present store.
+		// A query caches what it loads, and will read the case next. With only one candidate, loading it now therefore
+		// saves a read. A query about the past would save nothing, because it looks cases up in the present store.
 		if f.IsQuery() && !f.IsPast && len(logs) == 1 {
 			loaded, err := source.Store.Load(ctx, keys)
 			if err != nil {
@@ -229,7 +243,7 @@ func (f *Finder) ExistingCases(ctx context.Context, logs []string, idIn func(log
 	return found, errmap.Wrap(err)
 }
 
-// visibleLogs returns those of the logs whose cases the caller may see.
+// visibleLogs gets a list of district ids from the logs function, and returns those in which the caller may see cases.
 func (f *Finder) visibleLogs(ctx context.Context, logs logLister) ([]string, error) {
 	names, err := logs()
 	if err != nil {
@@ -238,12 +252,12 @@ func (f *Finder) visibleLogs(ctx context.Context, logs logLister) ([]string, err
 	return f.rights.Allowed(ctx, auth.OpCaseShow, names)
 }
 
-// casesByPartialID finds the cases whose id begins or ends with ref. It reads every row, so it
-// is the last resort, and only the operator's.
+// casesByPartialID returns the cases whose id begins or ends with ref. It scans every case of the listed districts, so
+// it is used only as a last resort, and only for the server's operator.
 func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	_, parseErr := uuid.Parse(ref)
 	isWholeID := parseErr == nil
-	// casesByID has already tried a whole id, and a very short text would fit ids by accident.
+	// casesByID has already tried a full id, and a very short text would match ids by accident.
 	part := i18n.Fold(ref) // without punctuation
 	if isWholeID || len(part) < MinIDLength {
 		return nil, nil
@@ -268,7 +282,8 @@ func (f *Finder) casesByPartialID(ctx context.Context, ref string, logs logListe
 	return found, nil
 }
 
-// ambiguousCase returns the error for a ref that fits several cases, which lists them by number.
+// ambiguousCase returns the ErrInvalid for a ref that matches several cases. The message lists the first few cases by
+// number and district.
 func (f *Finder) ambiguousCase(ctx context.Context, ref string, matches []store.Key) error {
 	var labels []string
 	for _, found := range matches {
@@ -292,7 +307,8 @@ func (f *Finder) ambiguousCase(ctx context.Context, ref string, matches []store.
 	return err.WithHint("specify one by its full number").About(errs.NounCase)
 }
 
-// unknownCase returns the error for a ref that fits no case.
+// unknownCase returns the error for a lookup that has found no case. If the caller is not a current officer, the error
+// is ErrDenied, because that is probably why nothing was found. Otherwise it is ErrNotFound.
 func (f *Finder) unknownCase(ctx context.Context, ref string) error {
 	if err := f.rights.CheckServing(ctx); err != nil {
 		return err
@@ -300,11 +316,13 @@ func (f *Finder) unknownCase(ctx context.Context, ref string) error {
 	return new(match.Candidates).Unknown(errs.NounCase, ref)
 }
 
-// casesTakenIn returns the cases with an id or a whole number that the caller's desk took in for other districts, if
-// a desk may perform op on them.
+// casesTakenIn finds cases that the caller's front desk accepted on behalf of another district in its province. The
+// caller may have no other access to that district, so the ordinary search misses these cases.
+//
+// The ref must be a full id or number. Only the cases on which the caller may perform op are returned.
 func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation) ([]store.Key, error) {
-	// AdmitsDesks is set only in the methods that a desk may call. The operator sees every district, and so needs no
-	// desk's right to find a case.
+	// AdmitsDesks is set only in the methods that such a desk may call. The operator sees every district, so the
+	// ordinary search has already found any match.
 	if !f.AdmitsDesks || f.IsOperator {
 		return nil, nil
 	}
@@ -313,10 +331,11 @@ func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation
 	if err != nil {
 		return nil, err
 	}
-	if len(logs) == 0 { // the caller's desk receives for no other district, or none of those answers
+	if len(logs) == 0 { // the desk accepts applications for no other district, or none of them is reachable
 		return nil, nil
 	}
-	// A confined scope must not find a case outside the lineage that it names.
+	// A client that is confined to a district may find only cases of that district, and of the districts merged into
+	// it.
 	if f.IsConfined {
 		within, err := f.ForLookup().Districts.Logs(ctx, f.Within)
 		if err != nil {
@@ -338,7 +357,9 @@ func (f *Finder) casesTakenIn(ctx context.Context, ref string, op auth.Operation
 	return f.allowedAsDesk(ctx, candidates, op)
 }
 
-// allowedAsDesk returns those of some cases on which the caller may perform op only because their desk took them in.
+// allowedAsDesk filters cases for a caller who works at a front desk that accepts applications for other districts. It
+// keeps a case if the desk accepted it and may perform op on it. It omits cases in districts to which the caller has
+// ordinary access, because the ordinary search covers those.
 func (f *Finder) allowedAsDesk(ctx context.Context, candidates []store.Key, op auth.Operation) ([]store.Key, error) {
 	var allowed []store.Key
 	for _, candidate := range candidates {
@@ -346,7 +367,7 @@ func (f *Finder) allowedAsDesk(ctx context.Context, candidates []store.Key, op a
 		if err != nil {
 			return nil, err
 		}
-		if !isOnlyDesk { // the caller sees cases of that district, so the ordinary search decides about this one
+		if !isOnlyDesk { // the caller may see cases of this district, so the ordinary search has already decided
 			continue
 		}
 

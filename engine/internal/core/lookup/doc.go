@@ -1,6 +1,16 @@
-// Package lookup finds what a caller has named: a case by its id, number or key, and a district, unit, officer,
-// procedure or state by its id or its name.
+// Package lookup resolves the names that API callers use into ids. It finds a case by its id, number or key, and finds
+// a district, unit, officer, procedure or state by its id or name. The engine's commands and queries use it through a
+// [Finder].
 //
-// It finds only what the caller may see. A case that is hidden from them gives the same error as one that does not
-// exist, and no suggestion names it.
+// [Finder.Case] finds only what the caller may see. A hidden case gives the same error as a case that does not exist,
+// and is never suggested.
+//
+// # Terms
+//
+// A case number, such as "H29.12-261201-0001", consists of the office's code, the date and a count. A key is an
+// optional identifier that a client chooses when it opens a case. It is not the same as a [store.Key], which is a
+// district and a case id.
+//
+// A case stays in the log of the district that opened it, even after that district is merged into another. A log is
+// named by its district's id. A lineage is a district together with the districts that were merged into it.
 package lookup

@@ -13,16 +13,21 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A key names an application in every district that has held it. The first case is found by its id, which derives from
-// the key. A case that came by transfer has another id, and is found through the search index of its own district, so
-// the receiver does not depend on the sender being reachable.
+// A key identifies an application in every district that has held it. The first case is found by its id, which is
+// derived from the key. A case that arrived by transfer has a different id, and is found through its own district's
+// search index. The receiving district can therefore find it while the sending district is unreachable.
 
-// followTransfers returns the cases that a key names in the lineage of a district, or in all districts for "". opened
-// are the cases that casesByKey has found in logs, which are the logs of that scope.
+// followTransfers completes a lookup by client-chosen key, because the application may have been transferred to another
+// district. The opened parameter holds the cases that the lookup has found so far. The logs function lists the
+// districts being searched.
+//
+// If the lookup is in one district, followTransfers adds any cases that were transferred into it. If district is "", it
+// replaces each case with the latest case of its application in a district that the caller may see. A lookup for an
+// applicant is left unchanged.
 func (f *Finder) followTransfers(
 	ctx context.Context, district, key string, opened []store.Key, logs logLister,
 ) ([]store.Key, error) {
-	// A command that names no district stays with the first case. Command ids are remembered per district, so a retry
+	// A command that names no district does not follow transfers. Command ids are remembered per district, so a retry
 	// that followed a transfer would be executed a second time.
 	isCommandWithoutDistrict := district == "" && !f.IsQuery()
 	if !IsKey(key) || f.Applicant.IsSet() || isCommandWithoutDistrict {
@@ -37,8 +42,9 @@ func (f *Finder) followTransfers(
 		return f.withArrivals(ctx, key, opened, visible)
 	}
 
-	// The caller may see the receiver but not the sender. This costs a search in each district, so it is skipped for
-	// the operator, who sees every sender, and for a client whose own district has been searched already.
+	// The caller may see the district that received a transfer, but not the district that sent it. If nothing was
+	// found, therefore search for cases that arrived by transfer. That costs a search in each district. Skip it for the
+	// operator, who sees every sending district, and if the call names a district, which has already been searched.
 	if len(opened) == 0 && !f.IsOperator && f.Within == "" {
 		opened, err = f.withArrivals(ctx, key, nil, visible)
 		if err != nil {
@@ -59,11 +65,12 @@ func (f *Finder) followTransfers(
 	return found, nil
 }
 
-// latestIn follows the transfers and replacements of a case, and returns the last case that is in one of the logs.
+// latestIn follows an application from the given case through its transfers and replacements. It returns the latest
+// case that lies in one of the districts listed in logs. If there is none, it returns the given case.
 func (f *Finder) latestIn(ctx context.Context, first store.Key, logs []string) (store.Key, error) {
 	stored, err := f.LoadCase(ctx, first)
-	// A query about the past may precede the opening. Reading the case reports that, or its damage, after checking the
-	// caller's rights.
+	// The case may be damaged, or a query about the past may precede its opening. Return the case anyway. Reading it
+	// reports the problem later, after the caller's permissions have been checked.
 	if errors.Is(err, errs.ErrNotFound) || errors.Is(err, errs.ErrCorrupt) {
 		return first, nil
 	}
@@ -83,8 +90,8 @@ func (f *Finder) latestIn(ctx context.Context, first store.Key, logs []string) (
 	return first, nil
 }
 
-// withArrivals adds to found the cases that a transfer brought into some logs under a key. The result has one case for
-// each application.
+// withArrivals extends a lookup by client-chosen key to applications that were transferred into the districts listed in
+// logs. It adds their cases to found. If an application has several cases there, only the latest is kept.
 func (f *Finder) withArrivals(ctx context.Context, key string, found []store.Key, logs []string) ([]store.Key, error) {
 	arrivals, err := f.Arrivals(ctx, key, logs)
 	if err != nil {
@@ -106,7 +113,8 @@ func (f *Finder) withArrivals(ctx context.Context, key string, found []store.Key
 	return f.latestOfEachApplication(ctx, found)
 }
 
-// Arrivals returns the cases of some logs that came by transfer, and whose application has a key. It checks no right.
+// Arrivals finds transferred applications by the key that a client chose when filing them. It returns the cases that
+// continue such an application in the receiving districts, which logs lists. It does not check permissions.
 func (f *Finder) Arrivals(ctx context.Context, key string, logs []string) ([]store.Key, error) {
 	var arrivals []store.Key
 	for _, log := range logs {
@@ -115,12 +123,13 @@ func (f *Finder) Arrivals(ctx context.Context, key string, logs []string) ([]sto
 			return nil, errmap.Wrap(err)
 		}
 
-		// The index also has the replacements of voided cases, which KeyHolders finds from the case that they replace.
+		// The index also returns replacements of voided cases. Skip them, because KeyHolders finds them from the case
+		// that they replace.
 		for _, candidate := range store.Keys(log, ids) {
 			stored, err := f.LoadCase(ctx, candidate)
 			switch {
 			case errors.Is(err, errs.ErrNotFound): // it arrived after the time of the query
-			case errors.Is(err, errs.ErrCorrupt): // leaving it out could lead the key to another case
+			case errors.Is(err, errs.ErrCorrupt): // keep a damaged case, or the key might resolve to a different case
 				arrivals = append(arrivals, candidate)
 			case err != nil:
 				return nil, err
@@ -132,9 +141,10 @@ func (f *Finder) Arrivals(ctx context.Context, key string, logs []string) ([]sto
 	return arrivals, nil
 }
 
-// latestOfEachApplication removes the cases that a later case in the list continues. A district has several cases of
-// one application if the application was transferred away and back. KeyHolders normally leads from each of them to the
-// latest, but cannot while the district in between is unreachable.
+// latestOfEachApplication filters keys in place, so that only the latest case of each application remains.
+//
+// An application that is transferred away and back has two cases in the same district. A lookup normally follows the
+// transfers to the later case, but it finds both while the district in between is unreachable.
 func (f *Finder) latestOfEachApplication(ctx context.Context, keys []store.Key) ([]store.Key, error) {
 	if len(keys) < 2 {
 		return keys, nil

@@ -18,9 +18,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Resolve returns the id of the unit, officer, procedure or state that somebody has typed. It looks for staff in a
-// district or, for "", in all districts that the caller may see. A procedure or state may be of any published version.
-// procedure, unless it is "", limits the states to its own.
+// Resolve converts a typed name or id into the id of a unit, officer, procedure or state. The noun parameter says which
+// of these is wanted.
+//
+// Units and officers are searched in the given district, or in all districts that the caller may see if district is "".
+// A procedure or state may belong to any published version. If the procedure parameter is not "", only that procedure's
+// states match.
 func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedure, typed string) (string, error) {
 	isID, err := f.isID(ctx, noun, district, typed)
 	if err != nil {
@@ -39,8 +42,9 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 		return "", err
 	}
 
-	// First try what the registers have, so that a name means what is in force there. Without a named district that
-	// would compile the procedures of every district, so procedures and states are then left to addPublished below.
+	// Try the districts' configuration first, so that a name means what is in force there. If no district is named, do
+	// this only for units and officers, to avoid compiling the procedures of every district. Procedures and states are
+	// then found among the published versions below.
 	var candidates match.Candidates
 	isStaff := noun == errs.NounUnit || noun == errs.NounOfficer
 	for _, log := range logs {
@@ -54,8 +58,9 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 		}
 	}
 
-	// A name that is ambiguous here is reported as such. Only one that fits nothing is searched further, or the title of
-	// a state, which may be its id in the version that older cases have.
+	// Return the match, or the error for an ambiguous name, unless the published versions must be searched too. That is
+	// necessary if no procedure or state matched. It is also necessary if a state of the named procedure was not
+	// matched by its exact id, because the text may be a state's id in an older version.
 	inForce, inForceErr := candidates.Find(noun, typed)
 	fitsNothing := errors.Is(inForceErr, errs.ErrNotFound)
 	mayBeFormerID := noun == errs.NounState && procedure != "" && inForce != typed
@@ -63,7 +68,8 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 		return inForce, inForceErr
 	}
 
-	// The published versions cost more to read, and could make a name ambiguous that the registers settle.
+	// The published versions come second because they cost more to read, and could make a name ambiguous that is unique
+	// in the district.
 	if err := f.addPublished(ctx, &candidates, noun, procedure); err != nil {
 		return "", err
 	}
@@ -78,16 +84,18 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 	}
 }
 
-// Officer is [Finder.Resolve] for an officer.
+// Officer converts a typed name, login or id into the id of an officer of the district. See [Finder.Resolve].
 func (f *Finder) Officer(ctx context.Context, district, typed string) (string, error) {
 	return f.Resolve(ctx, errs.NounOfficer, district, "", typed)
 }
 
-// isID reports whether a text must be taken as an id. That is the usual case, and cheap to see.
+// isID reports whether typed can be used unchanged as the id of a procedure, unit or officer, as selected by noun. It
+// is the fast path of [Finder.Resolve], because most callers pass ids. False means only that a full search is needed.
 func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed string) (bool, error) {
 	// Procedures are published for the whole store, so their ids can be checked without a district.
 	if noun == errs.NounProcedure {
-		published, _ := procedure.SplitRequest(typed) // an opinion is stored within the procedure that asks for it
+		// A request for an opinion is published as part of the procedure that asks for it.
+		published, _ := procedure.SplitRequest(typed)
 		versions, err := f.Node.Machines.Versions(ctx, published)
 		if err != nil {
 			return false, errmap.Wrap(err)
@@ -96,14 +104,14 @@ func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed strin
 			return true, nil
 		}
 	}
-	if district == "" { // there is no one register to ask, so Resolve must search
+	if district == "" { // there is no single district to check, so Resolve must search
 		return false, nil
 	}
 
 	reg, err := f.Districts.ConfigLog(ctx, district)
 	if errors.Is(err, errs.ErrNotFound) {
-		// If the district's file is only planned, its ids are not known yet, so any text may be one. The search in
-		// Resolve would fail, because it needs the district's register.
+		// If the district is only scheduled to be created, its ids are not known yet, so accept any text. The search in
+		// Resolve would fail, because it needs the district's configuration log.
 		dates, err := f.Districts.PlannedDates(ctx, district)
 		if err != nil {
 			return false, err
@@ -125,7 +133,8 @@ func (f *Finder) isID(ctx context.Context, noun errs.Noun, district, typed strin
 	}
 }
 
-// ResolveDistrict resolves a district. People use today's names for the past, too.
+// ResolveDistrict converts a typed title or id into the id of a district. It uses today's titles even in a query about
+// the past, because those are what people type.
 func (f *Finder) ResolveDistrict(ctx context.Context, typed string) (string, error) {
 	ids, err := f.ForLookup().Node.Directory.Names(ctx)
 	if err != nil {
@@ -142,8 +151,8 @@ func (f *Finder) ResolveDistrict(ctx context.Context, typed string) (string, err
 	return candidates.Find(errs.NounDistrict, typed)
 }
 
-// districtCandidates returns all districts, including those that do not answer, under their last known titles, and
-// those that are only planned, without a title.
+// districtCandidates returns the id and title of every district, for matching against a typed name. An unreachable
+// district appears under its last known title. A district that is only scheduled to be created appears without a title.
 func (f *Finder) districtCandidates(ctx context.Context) (match.Candidates, error) {
 	source := f.ForLookup()
 	logs, err := source.Node.Districts.Logs(ctx)
@@ -166,8 +175,8 @@ func (f *Finder) districtCandidates(ctx context.Context) (match.Candidates, erro
 		candidates.Add(meta.District, isFormer, titleOf(meta.District))
 	}
 
-	// The command that names a planned district may be the one that creates it. A district that does not answer is
-	// tolerated, as above, so that the others can still be named.
+	// Include scheduled districts, because the command that names one may be the command that creates it. As above,
+	// ignore unreachable districts, so that the others can still be named.
 	plans, err := source.Districts.Items(ctx, kv.Plan, "")
 	if _, err := directory.Missing(err); err != nil {
 		return nil, errmap.Wrap(err)
@@ -178,9 +187,11 @@ func (f *Finder) districtCandidates(ctx context.Context) (match.Candidates, erro
 	return candidates, nil
 }
 
-// ResolveOfficer resolves an officer of the scope's district, or finds the district that has the officer. An id
-// identifies a person only within a district, so a name that matches in several districts gives an ErrInvalid that
-// lists them.
+// ResolveOfficer converts a typed name, login or id into an officer's district and id. It looks in the district that
+// the call is about, or else in the caller's own district.
+//
+// The server's operator has no district, so if they name none, it searches all districts. If several districts have a
+// match, it returns an ErrInvalid that lists them.
 func (f *Finder) ResolveOfficer(ctx context.Context, typed string) (district, officer string, err error) {
 	district = cmp.Or(f.Within, f.Who.District)
 	if district == "" { // only the operator has no district of their own
@@ -194,14 +205,15 @@ func (f *Finder) ResolveOfficer(ctx context.Context, typed string) (district, of
 	return district, officer, err
 }
 
-// officerInAnyDistrict is ResolveOfficer for a scope that has no district.
+// officerInAnyDistrict searches all districts for the officer with the typed name, login or id. It returns ErrNotFound
+// if there is no match, and ErrInvalid if several districts have one.
 func (f *Finder) officerInAnyDistrict(ctx context.Context, typed string) (district, officer string, err error) {
 	lineages, err := f.Districts.Lineages(ctx)
 	if err != nil {
 		return "", "", err
 	}
 
-	var matches match.Candidates // districts, each named after its matching officer
+	var matches match.Candidates // the districts with a match, each labelled with its officer's name
 	for _, lineage := range lineages {
 		id, err := f.Officer(ctx, lineage, typed)
 		if errors.Is(err, errs.ErrNotFound) {
@@ -222,8 +234,8 @@ func (f *Finder) officerInAnyDistrict(ctx context.Context, typed string) (distri
 
 	switch len(matches) {
 	case 0:
-		// Ask once more across all districts, for an error that suggests similar names. If that finds somebody, as
-		// it may after a concurrent change, their district is not known, so the name still counts as unknown.
+		// Search once more across all districts, to get an error that suggests similar names. After a concurrent
+		// change, this search may find somebody. Their district is not known, so still report the name as unknown.
 		_, err := f.Officer(ctx, "", typed)
 		return "", "", cmp.Or(err, match.Candidates{}.Unknown(errs.NounOfficer, typed))
 	case 1:
@@ -238,11 +250,13 @@ func (f *Finder) officerInAnyDistrict(ctx context.Context, typed string) (distri
 	}
 }
 
-// OfficerFor is ResolveOfficer for an officer on whose work the caller may perform op.
+// OfficerFor converts a typed name, login or id into an officer's district and id, as [Finder.ResolveOfficer] does. It
+// also checks that the caller may perform op for that officer, such as reading their work log.
 func (f *Finder) OfficerFor(
 	ctx context.Context, op auth.Operation, typed string,
 ) (district, officer string, err error) {
-	// Check once before resolving, whose errors reveal names, and again for the officer that was found.
+	// Check once before resolving, because the errors of resolving reveal names. Check again for the officer who was
+	// found.
 	if err := f.rights.Check(ctx, op, cmp.Or(f.Within, f.Who.District), ""); err != nil {
 		return "", "", err
 	}
@@ -254,8 +268,9 @@ func (f *Finder) OfficerFor(
 	return district, officer, f.rights.Check(ctx, op, district, officer)
 }
 
-// ResolveFilters replaces the filters of a list or report with their ids. Empty ones stay empty. An unknown one is an
-// ErrInvalid, because ErrNotFound would say that the list or report itself does not exist.
+// ResolveFilters converts the typed names in the filters of a list or report into ids, in place. Empty filters stay
+// empty. An unknown name gives ErrInvalid, because ErrNotFound would suggest that the list or report itself does not
+// exist.
 func (f *Finder) ResolveFilters(ctx context.Context, district string, procedure, state, unit, officer *string) error {
 	filters := []struct {
 		noun  errs.Noun
@@ -283,7 +298,8 @@ func (f *Finder) ResolveFilters(ctx context.Context, district string, procedure,
 	return nil
 }
 
-// addStaff adds the current and former units or officers of a district.
+// addStaff adds a district's units or its officers, as selected by noun, to the candidates for a typed name. Former
+// units and officers are included, and are marked as former.
 func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, noun errs.Noun, district string) error {
 	reg, err := f.Districts.ConfigLog(ctx, district)
 	if err != nil {
@@ -311,7 +327,8 @@ func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, nou
 		add(&unit, false)
 	}
 
-	// Old cases and reports still name former units and officers. They appear in what a unit was before each change.
+	// Old cases and reports still name former units and officers. Find them in the description of each unit before each
+	// change.
 	changes, err := f.Districts.ConfigLogChanges(ctx, district)
 	if err != nil {
 		return err
@@ -331,8 +348,9 @@ func (f *Finder) addStaff(ctx context.Context, candidates *match.Candidates, nou
 	return nil
 }
 
-// addInForce adds the procedures that a district runs, or their states. A procedureName other than "" limits it to
-// that procedure.
+// addInForce collects the possible meanings of a typed name, and adds them to candidates. It adds the procedures that a
+// district currently runs or, if noun asks for a state, their states. If procedureName is not "", only that procedure
+// is used.
 func (f *Finder) addInForce(
 	ctx context.Context, candidates *match.Candidates, noun errs.Noun, district, procedureName string,
 ) error {
@@ -365,8 +383,11 @@ func (f *Finder) addInForce(
 	return nil
 }
 
-// addPublished adds the published procedures or their states, in all versions, because cases may still run under
-// them. A procedureName other than "" limits it to that procedure, which may be that of a request.
+// addPublished collects the possible meanings of a typed name, and adds them to candidates. It adds every published
+// procedure or, if noun asks for a state, their states. It includes old versions, because cases may still use them.
+//
+// If procedureName is not "", only that procedure is used. The name may be that of a request, a sub-procedure that a
+// case sends to another office.
 func (f *Finder) addPublished(
 	ctx context.Context, candidates *match.Candidates, noun errs.Noun, procedureName string,
 ) error {
@@ -382,7 +403,7 @@ func (f *Finder) addPublished(
 		}
 
 		// The list is sorted by procedure and version. A title from a superseded version counts only if no current
-		// name fits, so that it makes none of those ambiguous.
+		// title matches, so that it cannot make a current title ambiguous.
 		isSuperseded := i+1 < len(published) && published[i+1].Name == version.Name
 		if noun == errs.NounProcedure { // the list has the title, so only a search for states must compile the version
 			candidates.Add(version.Name, isSuperseded, version.Title)
@@ -393,7 +414,7 @@ func (f *Finder) addPublished(
 		if err != nil {
 			return errmap.Wrap(err)
 		}
-		if requestName != "" { // its procedure is stored within the one that asks
+		if requestName != "" { // a request's procedure is stored within the procedure that sends it
 			m = m.Request(requestName)
 		}
 		if m != nil { // nil if this version has no such request

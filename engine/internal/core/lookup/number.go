@@ -22,16 +22,16 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// casesByNumber finds the cases whose whole number is ref: as it was typed, in upper case, or as lowerNumber spells it.
-// The first spelling that finds a case wins.
+// casesByNumber returns the cases with the given full number, such as "H29.12-261201-0001". The logs function lists the
+// districts to search. The number is tried as typed, then in upper case, and then in lower case, until a case is found.
 func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	lowerRef := strings.ToLower(ref)
 	beginsRef := func(officeCode string) bool { return strings.HasPrefix(lowerRef, strings.ToLower(officeCode)+"-") }
-	// The logs are listed at most once, and only if a spelling is a number.
+	// List the logs at most once, and only if some spelling parses as a number.
 	logsOfOffice := sync.OnceValues(f.ForLookup().Districts.LogsWithCode(ctx, logs, beginsRef))
 
-	// A number has the office's code, usually in upper case, or else the district's id, in lower case. People type both
-	// in either case, and the store compares exactly.
+	// A number begins with the office's code, usually in upper case, or else with the district's id, in lower case.
+	// People type either in any case, but the store compares exactly.
 	spellings := slices.Compact([]string{ref, strings.ToUpper(ref), lowerNumber(ref)})
 	for _, spelling := range spellings {
 		number, ok := store.ParseNumber(spelling)
@@ -54,16 +54,23 @@ func (f *Finder) casesByNumber(ctx context.Context, ref string, logs logLister) 
 	return nil, nil
 }
 
-// seriesMarks matches the marks of an epoch and of a confidential case, in a case number in lower case.
+// seriesMarks matches the parts of a lower-case case number whose letters are stored in upper case. "R" marks a number
+// that was assigned after a restore from backup, and "M" marks a confidential case.
 var seriesMarks = regexp.MustCompile(`-r\d{6}m?-\d{4}|\d{6}m-\d{4}|\.r\d{6}\.`)
 
-// lowerNumber writes a case number as a district without an office code has it.
+// lowerNumber converts a typed case number to the lower-case form in which it may be stored. If a district has no
+// office code, its numbers begin with its id, in lower case. Letters that mark a special series of numbers stay in
+// upper case, so "EAST-261201m-0001" becomes "east-261201M-0001".
 func lowerNumber(ref string) string {
 	return seriesMarks.ReplaceAllStringFunc(strings.ToLower(ref), strings.ToUpper)
 }
 
-// childrenByNumber finds a child case whose parent is outside the logs, in a district that the caller may not see, or
-// in one that does not answer.
+// childrenByNumber looks up a child case (a case that another case has opened) by its full number. The logs function
+// lists the districts in which the child may be.
+//
+// A child's number is derived from its parent's, so the ordinary lookup finds the parent first. That fails if the
+// parent is in a district that is unreachable, or that the caller may not see. childrenByNumber is the fallback for
+// that situation.
 func (f *Finder) childrenByNumber(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	number, _ := store.ParseNumber(ref)
 	if !isChildNumber(number) {
@@ -88,15 +95,16 @@ func (f *Finder) childrenByNumber(ctx context.Context, ref string, logs logListe
 		return found, nil
 	}
 
-	// A child is normally found through its parent. If the parent's district may be one that does not answer, scan the
-	// open cases instead. A child that has ended is not found that way.
+	// If a district is unreachable, the parent may be there, so scan the open cases instead. This does not find a child
+	// that has ended.
 	if allAnswer := f.UnlessMissing() == nil; allAnswer {
 		return nil, nil
 	}
 	return f.scanOpenCases(ctx, number, visible)
 }
 
-// scanOpenCases returns the open cases of some logs that have a number. It reads the row of every open case.
+// scanOpenCases returns the open cases with the given number in the districts listed in logs. It is slow, because it
+// reads the row of every open case.
 func (f *Finder) scanOpenCases(ctx context.Context, number store.Number, logs []string) ([]store.Key, error) {
 	var found []store.Key
 	for _, log := range logs {
@@ -112,10 +120,12 @@ func (f *Finder) scanOpenCases(ctx context.Context, number store.Number, logs []
 	return found, nil
 }
 
-// casesNumbered returns the cases with a number. Districts that share an office code may each
-// have one. A child case is found through its parent, and may be in another log.
+// casesNumbered returns the cases with the given number in the districts listed in logs. There can be several, because
+// districts may share an office code. For the number of a child case, logs says where to look for the parent; the child
+// itself may be in another district.
 func (f *Finder) casesNumbered(ctx context.Context, number store.Number, logs []string) ([]store.Key, error) {
-	// The store finds only the numbers that it has assigned, and that of a child is derived from its parent's.
+	// The store indexes only the numbers that it has assigned. A child's number is derived from its parent's, so find
+	// the parent first.
 	if parentNumber, _, isChild := number.Parent(); isChild {
 		parents, err := f.casesNumbered(ctx, parentNumber, logs)
 		if err != nil {
@@ -138,7 +148,8 @@ func (f *Finder) casesNumbered(ctx context.Context, number store.Number, logs []
 	return found, nil
 }
 
-// childEnd matches what the number of a child adds to that of its parent.
+// childEnd matches the suffix that a child case adds to its parent's number, such as ".2", or ".R482913.2" after a
+// restore from backup.
 var childEnd = regexp.MustCompile(`(?i)(\.r\d{6})?\.\d+$`)
 
 func isChildNumber(n store.Number) bool {
@@ -146,8 +157,12 @@ func isChildNumber(n store.Number) bool {
 	return isChild
 }
 
-// childrenNumbered returns the child of each parent whose number ends in suffix, a match of childEnd. After a restore
-// another child may have the index of a lost one, so a child that is known to be in another series is left out.
+// childrenNumbered returns the child case that suffix selects in each of the parents. For example, ".2" selects each
+// parent's second child. The suffix must match the pattern childEnd.
+//
+// A restore from backup can lose a child, and a new child then takes its position. To keep the numbers distinct, the
+// new child's suffix includes a mark, as in ".R482913.2". A child is omitted if its mark is known to differ from the
+// requested one.
 func (f *Finder) childrenNumbered(ctx context.Context, parents []store.Key, suffix string) ([]store.Key, error) {
 	digitsAt := strings.LastIndexByte(suffix, '.') + 1
 	nth, _ := strconv.Atoi(suffix[digitsAt:]) // an overflow fails the check of its range below
@@ -155,8 +170,8 @@ func (f *Finder) childrenNumbered(ctx context.Context, parents []store.Key, suff
 	var found []store.Key
 	for _, parent := range parents {
 		stored, err := f.ForLookup().LoadCase(ctx, parent)
-		// Damage to a parent must not put its children out of reach. If the child is not found, the damage is reported,
-		// because an unreadable entry may have requested it.
+		// A damaged parent must not make its children impossible to find. If the child is not found, report the damage,
+		// because an unreadable entry may have requested that child.
 		if errors.Is(err, errs.ErrCorrupt) {
 			if key, isFound := f.childOfDamaged(ctx, parent, suffix); isFound {
 				found = append(found, key)
@@ -171,7 +186,7 @@ func (f *Finder) childrenNumbered(ctx context.Context, parents []store.Key, suff
 		}
 
 		child := stored.Children[nth-1]
-		if child.IsDeclined { // it has used up a number, but never became a case
+		if child.IsDeclined { // a declined request uses up a number, but never becomes a case
 			continue
 		}
 		key := record.CaseKey(child.District, child.ID)
@@ -183,8 +198,10 @@ func (f *Finder) childrenNumbered(ctx context.Context, parents []store.Key, suff
 	return found, nil
 }
 
-// childOfDamaged finds the child of a damaged case whose number ends in suffix, among those that its readable entries
-// request. It reports no error, because its caller has that of the damaged case.
+// childOfDamaged looks for a child case when the parent's journal is damaged. The child's number is the parent's number
+// plus suffix, such as ".2". childOfDamaged tries each child that the parent's readable entries mention.
+//
+// It returns no error, because childrenNumbered reports the parent's damage if no child is found.
 func (f *Finder) childOfDamaged(ctx context.Context, parent store.Key, suffix string) (child store.Key, isFound bool) {
 	source := f.ForLookup()
 	stored, err := source.Store.Load(ctx, []store.Key{parent})
@@ -194,7 +211,8 @@ func (f *Finder) childOfDamaged(ctx context.Context, parent store.Key, suffix st
 	wanted := stored[0].Number.String() + strings.ToUpper(suffix)
 
 	for _, rec := range stored[0].Journal {
-		entry, _ := record.DecodeEntry(rec) // whatever it yields is checked against the child's own number
+		// Ignore the error, because any result is checked against the child's own number.
+		entry, _ := record.DecodeEntry(rec)
 		for _, request := range entry.ChildRequests {
 			// A request may have a damaged id, or its child may be missing or unreadable. A later request may still
 			// lead to the wanted child, so neither error ends the search.
@@ -214,7 +232,8 @@ func (f *Finder) childOfDamaged(ctx context.Context, parent store.Key, suffix st
 	return store.Key{}, false
 }
 
-// rowOfChild reads the row of a child case, whose district may not answer.
+// rowOfChild reads the stored row of a child case. The child may be in another district, so the read fails if that
+// district is unreachable.
 func (f *Finder) rowOfChild(ctx context.Context, child store.Key) (store.Row, error) {
 	source := f.ForLookup()
 	readChild := func(ctx context.Context, _ []string) (store.Row, error) {
@@ -223,8 +242,12 @@ func (f *Finder) rowOfChild(ctx context.Context, child store.Key) (store.Row, er
 	return directory.Ask(ctx, source.Node.Directory, child.District, readChild)
 }
 
-// mayHaveSeries reports whether a child's number is in a series, or cannot be read. The child is read only if its
-// parent's district may have had an epoch, because its own district may be slow to answer.
+// mayHaveSeries checks that a child case matches the number that was looked up. It compares the series, which is the
+// part of a number before the final count. It also returns true if the child cannot be read.
+//
+// A child's series can differ from the expected one after a restore from backup, which adds a mark to the numbers of
+// new children. If the parent's district was never restored, mayHaveSeries returns true without reading the child,
+// whose district may be slow to respond.
 func (f *Finder) mayHaveSeries(ctx context.Context, parentDistrict string, child store.Key, series string) bool {
 	source := f.ForLookup()
 	if reg, err := source.Node.ConfigLogs.Get(ctx, parentDistrict); err == nil {
@@ -240,11 +263,15 @@ func (f *Finder) mayHaveSeries(ctx context.Context, parentDistrict string, child
 	return row.Number.Series == series
 }
 
-// MinIDLength is the fewest characters with which a part of a case's id or number is searched.
+// MinIDLength is the minimum length of an abbreviated case id or case number.
 const MinIDLength = 4
 
-// casesByAbbreviation is casesByNumberEnd for those who may shorten a number: people, and an officer's token in a
-// district without keys. A program's key that no case has must not lead to somebody else's case.
+// casesByAbbreviation looks up ref as the end of a case number, such as "0001". It finds nothing unless the caller may
+// abbreviate numbers.
+//
+// A person may always abbreviate. A program may do so only with an officer's token, and only in a district where no
+// client has used keys (its own identifiers for cases). Otherwise a program's mistyped key could match the end of
+// somebody else's case number.
 func (f *Finder) casesByAbbreviation(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	if f.isTyped() {
 		return f.casesByNumberEnd(ctx, ref, logs)
@@ -265,8 +292,9 @@ func (f *Finder) casesByAbbreviation(ctx context.Context, ref string, logs logLi
 	return f.casesByNumberEnd(ctx, ref, logs)
 }
 
-// casesByNumberEnd finds cases whose number ends with ref. It takes from each log at most one more than an error can
-// suggest, which is enough to show that there are others.
+// casesByNumberEnd returns cases whose number ends with ref, such as "0001" or "261201-0001", in the listed districts
+// that the caller may see. It does not return every match. It stops in each district once it has enough to report that
+// ref is ambiguous, and to suggest some cases.
 func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 	if suffix := childEnd.FindString(ref); suffix != "" { // a child, as in "0001.2"
 		parents, err := f.casesByNumberEnd(ctx, strings.TrimSuffix(ref, suffix), logs)
@@ -299,8 +327,9 @@ func (f *Finder) casesByNumberEnd(ctx context.Context, ref string, logs logListe
 	return found, nil
 }
 
-// ParseNumberEnd parses the end of a case number: "0001", "261201-0001" or all of it. It
-// rejects a longer run of digits, which is the end of an id.
+// ParseNumberEnd parses a case number or its end, such as "0001", "261201-0001" or "H29.12-261201-0001". The result ok
+// is false unless the part after the last hyphen is a count of at most four digits. A longer run of digits is taken to
+// be the end of a case id.
 func ParseNumberEnd(text string) (end store.Number, ok bool) {
 	digitsAt := strings.LastIndexByte(text, '-') + 1
 	digits := text[digitsAt:]

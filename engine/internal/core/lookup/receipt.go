@@ -11,17 +11,19 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// shortCount matches a number whose count lacks its leading zeros, as in "261201-7".
+// shortCount matches the end of a case number whose count lacks its leading zeros, as in "261201-7".
 var shortCount = regexp.MustCompile(`(\d{6}[Mm]?)[\s\p{Pd}]+(\d{1,3})(\D*)$`)
 
-// asDigits reads the letters that people type for digits.
+// asDigits replaces the letters that people mistake for digits.
 var asDigits = strings.NewReplacer("o", "0", "l", "1", "i", "1")
 
-// dayAndCountLength is how many digits end a case number: six for the day, and four for the count within that day.
+// dayAndCountLength is the number of digits at the end of a case number: six for the date, and four for the count
+// within that day.
 const dayAndCountLength = len("2612010001")
 
-// splitReceiptNumber reduces a typed number to letters and digits, and splits it before the ten
-// digits of its day and count.
+// splitReceiptNumber normalises a case number that somebody has copied from a receipt, and splits off its last ten
+// digits, the date and count. It keeps only letters and digits, in lower case, and restores the count's leading zeros.
+// For example, "H29.12-261201-7/TNHS" gives "h2912" and "2612010007".
 func splitReceiptNumber(typed string) (office, end string) {
 	if groups := shortCount.FindStringSubmatch(typed); groups != nil {
 		day := groups[1]
@@ -35,14 +37,18 @@ func splitReceiptNumber(typed string) (office, end string) {
 	return folded[:at], asDigits.Replace(folded[at:])
 }
 
-// numberLabels are what people copy from before a number, folded. The first stands for no label.
+// numberLabels lists the labels that people copy along with a case number, such as "Số" (Vietnamese for "number"), as
+// normalised by i18n.Fold. The empty string stands for no label.
 var numberLabels = []string{"", "so", "ma", "maso", "mahoso", "sohoso", "no"}
 
-// printedEnd matches the end of a number as people copy it from a receipt. Its groups are the day and the count.
+// printedEnd matches the end of a case number as people copy it from a receipt. Its groups are the date and the count.
 var printedEnd = regexp.MustCompile(`(?i)(?:(\d{6}m?)[\s\p{Pd}]*)?(\d{1,4})[\s/]*(?:tnhs)?[\s.]*$`)
 
-// ParsePrintedNumber is [ParseNumberEnd] for a search, which also takes "Số: H29 261201 0001/TNHS". It returns what
-// precedes the day, for [FitsOffice], and a zero end if the text is no number.
+// ParsePrintedNumber parses a case number that somebody has typed into a search box. Unlike [ParseNumberEnd], it
+// tolerates spaces and the text that a receipt prints around the number, as in "Số: H29 261201 0001/TNHS".
+//
+// The end result holds the date and count, or is zero if the text does not end like a number. The office result is the
+// normalised text before the date, here "soh29". Pass it to [FitsOffice].
 func ParsePrintedNumber(typed string) (office string, end store.Number) {
 	groups := printedEnd.FindStringSubmatch(typed)
 	if groups == nil {
@@ -58,23 +64,29 @@ func ParsePrintedNumber(typed string) (office string, end store.Number) {
 	return i18n.Fold(before), end
 }
 
-// FitsOffice reports whether the office that [ParsePrintedNumber] has returned is, but for a label, the end of a code.
+// FitsOffice reports whether the start of a typed case number matches an office's code. The office parameter is that
+// start, as normalised by [ParsePrintedNumber]. It may begin with a label such as "so" (Vietnamese for "number"), and
+// it may give only the end of the code. For example, "soh2912", "12" and "" all fit "H29.12".
 func FitsOffice(office, code string) bool {
 	return slices.ContainsFunc(numberLabels, func(label string) bool {
 		return strings.HasSuffix(i18n.Fold(code), strings.TrimPrefix(office, label))
 	})
 }
 
-// ReceiptKey reduces a typed number to its day and count, under which guesses at its code are counted. The office's
-// code is no part of the key, because a receipt may open without it.
+// ReceiptKey reduces a typed case number to its date and daily count. For example, "H29.12-261201-0001" gives
+// "2612010001". Attempts to guess a receipt's access code are rate-limited under this key. A case can be looked up with
+// or without the office's code ("H29.12"), so the key omits that code.
 func ReceiptKey(typed string) string {
 	_, end := splitReceiptNumber(typed)
-	return strings.Clone(end) // the key is kept in memory, and must not keep all that a stranger has typed
+	return strings.Clone(end) // the key stays in memory, and must not retain the whole of an untrusted input
 }
 
-// CasesOnReceipt returns the cases that a typed number names. The caller compares the receipt's eight-letter code with
-// that of each. So a text without the office's code must name only one case, or a single guess at the letters would be
-// tried against many. A case's key names none, because guesses under it would escape the limit for the number.
+// CasesOnReceipt returns the cases that match the number on an applicant's receipt, as the applicant has typed it. The
+// calling code must then compare the receipt's secret access code with that of each case.
+//
+// Two rules limit the guessing of access codes. A number without its office prefix must match exactly one case, so that
+// one guess is not tried against many cases. A case cannot be named by its client-chosen key, because that would bypass
+// the rate limit on its number.
 func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]store.Key, error) {
 	ref := strings.TrimSpace(typed)
 	byNumber, err := f.visibleMatches(ctx, f.casesByNumber, ref, "")
@@ -87,8 +99,9 @@ func (f *Finder) CasesOnReceipt(ctx context.Context, typed string) ([]store.Key,
 	return f.casesByLooseNumber(ctx, typed)
 }
 
-// casesByLooseNumber is CasesOnReceipt for a number that was copied inexactly: with other punctuation, with a label
-// before it, or without the office's code.
+// casesByLooseNumber returns the cases that match a number which was copied inexactly from a receipt. The number may
+// have different punctuation, or a label in front. It may also lack the office's code, provided that only one case has
+// its date and count.
 func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]store.Key, error) {
 	office, end := splitReceiptNumber(typed)
 	if len(end) < dayAndCountLength { // the count alone recurs every day, so it cannot identify a receipt
@@ -97,7 +110,7 @@ func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]store.
 	folded := office + end
 	lacksOfficeCode := slices.Contains(numberLabels, office)
 
-	// Find the cases with that day and count, in the districts whose code may have been meant.
+	// Find the cases with that date and count, in the districts whose code may have been meant.
 	mayBeMeant := func(code string) bool { return lacksOfficeCode || strings.Contains(folded, i18n.Fold(code)) }
 	byEnd := func(ctx context.Context, ref string, logs logLister) ([]store.Key, error) {
 		return f.casesByNumberEnd(ctx, ref, f.ForLookup().Districts.LogsWithCode(ctx, logs, mayBeMeant))
@@ -112,8 +125,8 @@ func (f *Finder) casesByLooseNumber(ctx context.Context, typed string) ([]store.
 		return candidates, nil
 	}
 
-	// Otherwise the whole number must have been typed, with at most a label before it. That can hold even with
-	// lacksOfficeCode, if an office's code reads like a label, such as "MA".
+	// Otherwise the full number must have been typed, with at most a label before it. That is possible even if
+	// lacksOfficeCode is true, because an office's code can look like a label, such as "MA".
 	var found []store.Key
 	for _, candidate := range candidates {
 		row, err := f.Node.Cases.CaseRow(ctx, candidate)

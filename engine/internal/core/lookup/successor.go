@@ -13,9 +13,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Successors returns the cases, in any district, that continue a transferred first case with a number. It checks no
-// right. It finds none if the first case cannot be read, because the trouble of one district must not affect another.
-// The number is looked up in other districts only if ownLogs lack it, so that a search for an own case reads no others.
+// Successors finds where a transferred application has gone. Given the number of the application's first case, it
+// returns the later cases, in any district. It does not check permissions.
+//
+// The ownLogs parameter lists the districts to try first when looking for that number. If the first case cannot be
+// read, Successors returns no cases and no error, so that one district's failure does not break a search in another.
 func (f *Finder) Successors(ctx context.Context, number string, ownLogs []string) ([]store.Key, error) {
 	found, err := f.followNumber(ctx, number, ownLogs)
 	if errors.Is(err, errs.ErrUnavailable) || errors.Is(err, errs.ErrCorrupt) || errors.Is(err, errs.ErrNotFound) {
@@ -24,9 +26,11 @@ func (f *Finder) Successors(ctx context.Context, number string, ownLogs []string
 	return found, err
 }
 
+// followNumber returns the later cases of a transferred application, given the number of its first case. It implements
+// [Finder.Successors], but returns an error if the first case cannot be read.
 func (f *Finder) followNumber(ctx context.Context, number string, ownLogs []string) ([]store.Key, error) {
 	own := func() ([]string, error) { return ownLogs, nil }
-	// Unlike AnsweringLogs, this does not make the response name the other districts as missing.
+	// Do not use AnsweringLogs, which would make the response report unreachable districts as missing.
 	answering := func() ([]string, error) {
 		logs, err := f.Node.Districts.Logs(ctx)
 		_, err = directory.Missing(err)

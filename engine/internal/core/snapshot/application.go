@@ -14,29 +14,36 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Application is the cases of one application, as far as they can be read and still lead to each other.
+// Application is the series of cases that have handled one request from an applicant. Usually there is just one case. A
+// transfer to another district adds a case, and so does the replacement of a voided case. The series includes only the
+// cases that can be read and are still linked to each other.
 type Application struct {
-	// Cases has at least one case. Each after the first is the successor or the replacement of the one before.
+	// Cases lists the cases, oldest first. It is never empty.
 	Cases []txn.StoredCase
-	// IsIncomplete reports that a later case cannot be read, or that the district of an earlier one does not answer.
+	// IsIncomplete means that a later case cannot be read, or that the district of an earlier case is unreachable.
 	IsIncomplete bool
 }
 
-// First returns the case whose number and code the applicant uses. If the very first case cannot be read, its receipt
-// leads nowhere, so a later case takes its place.
+// First returns the application's earliest readable case, whose number and access code the applicant uses. If the
+// original case cannot be read, its receipt no longer works, and First returns a later case.
 func (a Application) First() txn.StoredCase { return a.Cases[0] }
 
-// Current returns the last case. It is a transferred one if its successor has not arrived, or cannot be read.
+// Current returns the application's latest case. This can be a case that was transferred away, if its continuation has
+// not arrived yet or cannot be read.
 func (a Application) Current() txn.StoredCase { return a.Cases[len(a.Cases)-1] }
 
-// Former returns a new list of the cases before the current one.
+// Former returns the cases before the current one, in a new slice.
 func (a Application) Former() []txn.StoredCase { return slices.Clone(a.Cases[:len(a.Cases)-1]) }
 
-// Origin tells where, when and how the application was filed. It is taken from the first case, because a successor
-// from before rules edition 6 records none.
+// Origin returns where, when and how the application was filed. It uses the first case, because later cases did not
+// record this before edition 6 of the engine's rules.
 func (a Application) Origin() journal.Origin { return a.First().Application(a.First().Number) }
 
-// ApplicationOf returns the application to which a case belongs. It checks no right.
+// ApplicationOf returns the application to which a case belongs: the case itself, and the earlier and later cases that
+// are linked to it by transfers and replacements. It does not check permissions.
+//
+// The result is marked as incomplete if the district that sent its first case is unreachable. It is also incomplete if
+// its last case was transferred, because the next case could then not be read.
 func (s *Snapshot) ApplicationOf(ctx context.Context, stored txn.StoredCase) (Application, error) {
 	cases, err := s.Onward(ctx, stored, HasOrigin)
 	if err != nil {
@@ -61,7 +68,11 @@ func (s *Snapshot) ApplicationOf(ctx context.Context, stored txn.StoredCase) (Ap
 	return application, nil
 }
 
-// ApplicationAt is [Snapshot.ApplicationOf] for a case that has not been loaded.
+// ApplicationAt loads a case, and returns it together with the earlier and later cases of the same application. An
+// application has several cases if it was transferred, or if a voided case was replaced.
+//
+// Use the result only for display, and not to compute a case's stored statistics. Those may depend only on the case
+// itself, its requests to other offices, and any case that it replaces (law 5 in the documentation of package engine).
 func (s *Snapshot) ApplicationAt(ctx context.Context, key store.Key) (Application, error) {
 	stored, err := s.LoadCase(ctx, key)
 	if err != nil {
@@ -70,14 +81,19 @@ func (s *Snapshot) ApplicationAt(ctx context.Context, key store.Key) (Applicatio
 	return s.ApplicationOf(ctx, stored)
 }
 
-// Replacement reports whether a case that follows a voided one takes its place.
+// Replacement reports whether follower, a later case that refers to a voided case, takes the voided case's place.
+// [Snapshot.Onward] uses it to choose which case to follow.
 type Replacement func(voided, follower *casefile.Case) bool
 
-// HasOrigin is the [Heir] to an application, and so to its receipt and its login.
+// HasOrigin reports whether follower continues the application of an earlier case. If so, the applicant's receipt and
+// login also give access to follower. HasOrigin is the usual [Replacement] function.
 func HasOrigin(_, follower *casefile.Case) bool { return follower.Origin.Case != "" }
 
-// Onward returns a case, followed by its successors and heirs. It ends with a transferred case if the next has not
-// arrived, or cannot be read. With an error, it returns the cases that it has reached.
+// Onward returns the given case, followed by the later cases that continue it, in order. It follows transfers to other
+// districts. After a voided case, it follows the earliest case that isReplacement accepts.
+//
+// The list ends with a transferred case if the next case has not arrived or cannot be read. After an error, Onward also
+// returns the cases found so far.
 func (s *Snapshot) Onward(ctx context.Context, from txn.StoredCase, isReplacement Replacement) ([]txn.StoredCase, error) {
 	cases := []txn.StoredCase{from}
 	for {
@@ -92,7 +108,11 @@ func (s *Snapshot) Onward(ctx context.Context, from txn.StoredCase, isReplacemen
 	}
 }
 
-// nextCase returns the successor of a transferred case, or the heir of a voided one.
+// nextCase returns the case that comes after the given case in the same application. For a transferred case, that is
+// the case in the receiving district. For a voided case, it is the earliest later case that the isReplacement function
+// accepts.
+//
+// nextCase reports false if there is no such case, or if the case in the receiving district cannot be read.
 func (s *Snapshot) nextCase(ctx context.Context, from txn.StoredCase, isReplacement Replacement) (txn.StoredCase, bool, error) {
 	switch {
 	case from.IsTransferred():
@@ -104,10 +124,11 @@ func (s *Snapshot) nextCase(ctx context.Context, from txn.StoredCase, isReplacem
 	}
 }
 
-// firstReplacement returns the earliest heir of a voided case. It may have been opened after a merger, in another log.
+// firstReplacement returns the case that takes the place of a voided (cancelled) case. The candidates are the later
+// cases that refer to the voided case, and the isReplacement function says which of them qualify.
 //
-// Simultaneous replacements without a key cannot see each other, so each may record an origin. Only this choice decides
-// which of them the first receipt opens.
+// If two replacements are opened concurrently, neither sees the other, so both can qualify. The replacement with the
+// earlier opening time is chosen, and the applicant's original receipt then leads to it.
 func (s *Snapshot) firstReplacement(
 	ctx context.Context, voided txn.StoredCase, isReplacement Replacement,
 ) (first txn.StoredCase, found bool, err error) {
@@ -134,7 +155,8 @@ func (s *Snapshot) firstReplacement(
 	return first, found, nil
 }
 
-// followersOf returns the cases of a lineage that follow one of its cases.
+// followersOf returns the cases that were opened with a reference to the given case, such as its replacements,
+// refilings and appeals. It searches the case's district, and the districts merged with it.
 func (s *Source) followersOf(ctx context.Context, key store.Key) ([]store.Key, error) {
 	logs, err := s.Districts.LineageLogs(ctx, key.District)
 	if err != nil {
@@ -152,8 +174,11 @@ func (s *Source) followersOf(ctx context.Context, key store.Key) ([]store.Key, e
 	return followers, nil
 }
 
-// previousCase returns the case whose application a later one continues. It must still lead to that one, which it may
-// not after a restore or a reopening.
+// previousCase returns the case that comes before the given case in the same application. That is the case from which
+// it was transferred, or the voided case that it replaces.
+//
+// The found result is true only if the previous case also links forward to the given case. Reopening the previous case,
+// or restoring a backup, can break that link.
 func (s *Snapshot) previousCase(
 	ctx context.Context, later txn.StoredCase,
 ) (previous txn.StoredCase, found bool, err error) {
@@ -174,7 +199,8 @@ func (s *Snapshot) previousCase(
 	return previous, found && next.ID == later.ID, err
 }
 
-// replacedCase returns the case that a replacement names.
+// replacedCase takes a case that was opened to replace a voided (cancelled) case, and returns the voided case. It
+// reports false if the voided case is missing, damaged or unreachable.
 func (s *Snapshot) replacedCase(ctx context.Context, replacement txn.StoredCase) (txn.StoredCase, bool, error) {
 	key := record.CaseKey(replacement.District, replacement.Follows)
 	log, err := s.Districts.LogOfCase(ctx, key.District, key.Case)
@@ -184,8 +210,9 @@ func (s *Snapshot) replacedCase(ctx context.Context, replacement txn.StoredCase)
 	return s.linkedCase(ctx, journal.CaseRef{District: log, Case: replacement.Follows})
 }
 
-// linkedCase loads another case of an application. One that is missing, damaged or unreachable is not found, because
-// the trouble of one district must not affect another.
+// linkedCase loads an earlier or later case of the same application, possibly from another district. If that case is
+// missing, damaged or unreachable, found is false and there is no error, so that one district's failure does not affect
+// another.
 func (s *Snapshot) linkedCase(ctx context.Context, ref journal.CaseRef) (_ txn.StoredCase, found bool, _ error) {
 	if !s.Answers(ctx, ref.District) {
 		return txn.StoredCase{}, false, nil
@@ -198,7 +225,7 @@ func (s *Snapshot) linkedCase(ctx context.Context, ref journal.CaseRef) (_ txn.S
 		return txn.StoredCase{}, false, err
 	}
 
-	// A district that has moved to another database works on its cases there, so the copies here are out of date.
+	// If the district was relocated to another database, the copies of its cases here are out of date.
 	state, err := s.Districts.ConfigLog(ctx, ref.District)
 	if err != nil {
 		return txn.StoredCase{}, false, err

@@ -12,19 +12,20 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// damagedCase is a case that a response leaves out.
+// damagedCase describes a case that a response omits because its journal cannot be read.
 type damagedCase struct {
 	number string // "" if the caller may not learn it
 	cause  error
 }
 
-// LeaveOutDamaged records that the response lacks a case because its journal cannot be folded. number is "" if the
-// caller may not learn which case that is.
+// LeaveOutDamaged records that the response omits a case because its journal is damaged. Pass "" as number if the
+// caller may not learn which case it is.
 func (s *Snapshot) LeaveOutDamaged(key store.Key, number string, cause error) {
 	s.damaged[key] = damagedCase{number: number, cause: cause}
 }
 
-// DamagedCases returns the cases of [Snapshot.LeaveOutDamaged], sorted by district and number, and their errors.
+// DamagedCases returns the damaged cases that the response omits, sorted by district and number. These are the cases
+// that were passed to [Snapshot.LeaveOutDamaged]. The error joins their causes, and is nil if there are none.
 func (s *Snapshot) DamagedCases() (doc []view.DamagedCase, err error) {
 	byNumber := func(a, b store.Key) int {
 		return cmp.Or(

@@ -22,7 +22,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// District returns the facts about a district that responses are built from. A call reads them only once.
+// District returns the configuration and display names of a district, which are needed to build responses. The result
+// is cached for the rest of the API call.
 func (s *Snapshot) District(ctx context.Context, name string) (*presenter.District, error) {
 	if known := s.described[name]; known != nil {
 		return known, nil
@@ -36,7 +37,8 @@ func (s *Snapshot) District(ctx context.Context, name string) (*presenter.Distri
 	return district, nil
 }
 
-// describeDistrict reads the register of a district, those of the districts that it continues, and its display names.
+// describeDistrict reads what responses need to know about a district: its configuration log, its display names, and
+// the configuration logs of the districts merged into it. [Snapshot.District] caches the result.
 func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presenter.District, error) {
 	reg, err := s.Districts.ConfigLog(ctx, name)
 	if err != nil {
@@ -67,7 +69,8 @@ func (s *Snapshot) describeDistrict(ctx context.Context, name string) (*presente
 	return district, nil
 }
 
-// TitleOf returns the title of a district that a response only mentions, even if that district is down.
+// TitleOf returns a district's title for display, and never fails. If the district is unreachable, it returns the last
+// known title. If no title is known, it returns the district's id.
 func (s *Snapshot) TitleOf(ctx context.Context, district string) i18n.Text {
 	title := s.Districts.LastTitle(district)
 	if s.Answers(ctx, district) {
@@ -76,8 +79,8 @@ func (s *Snapshot) TitleOf(ctx context.Context, district string) i18n.Text {
 	return cmp.Or(title, i18n.Verbatim(district))
 }
 
-// unitTitleOf returns the title of a unit in a district that a response only mentions. It returns the unit's id if that
-// district cannot be read, because the response must not fail for the sake of a title.
+// unitTitleOf returns the title that a unit of another district had at the given time. If the district cannot be read
+// or has no such unit, it returns the unit's id, so that a response does not fail just for a title.
 func (s *Snapshot) unitTitleOf(ctx context.Context, district, unit string, at time.Time) i18n.Text {
 	if !s.Answers(ctx, district) {
 		return i18n.Verbatim(unit)
@@ -92,21 +95,24 @@ func (s *Snapshot) unitTitleOf(ctx context.Context, district, unit string, at ti
 	return i18n.Verbatim(unit)
 }
 
-// DistrictOfCase is District for a case. If the desk of another district took the case in and that district can be
-// read, it adds that district, so that the response can name the desk and its officers.
+// DistrictOfCase returns the configuration and display names that are needed to show a case. Normally this is
+// [Snapshot.District] for the case's district.
+//
+// The front desk of another district may have accepted the application. The result then includes that district too, if
+// it can be read, so that the response can name the desk and its officers.
 func (s *Snapshot) DistrictOfCase(ctx context.Context, file *casefile.Case) (*presenter.District, error) {
 	district, err := s.District(ctx, file.District)
 	if err != nil {
 		return nil, err
 	}
 	takenInBy, _ := file.TakenInBy()
-	// takenInBy is "" unless another district's desk opened the case. A district that does not answer must not keep the
-	// case from being shown.
+	// takenInBy is "" unless another district's desk opened the case. If that district is unreachable, show the case
+	// without it.
 	if takenInBy == "" || !s.Answers(ctx, takenInBy) {
 		return district, nil
 	}
 
-	// The result is cached under a key of its own, because the district's other cases must not get this receiver.
+	// Cache the result under its own key, because the district's other cases were not received by this desk.
 	pair := file.District + ":" + takenInBy // no district has such a name
 	if known := s.described[pair]; known != nil {
 		return known, nil
@@ -127,7 +133,8 @@ func (s *Snapshot) DistrictOfCase(ctx context.Context, file *casefile.Case) (*pr
 	return s.described[pair], nil
 }
 
-// TitledDistricts returns one district for each lineage that answers, sorted by id.
+// TitledDistricts returns the reachable districts with their titles, sorted by id. It omits districts that have been
+// merged into another.
 func (s *Snapshot) TitledDistricts(ctx context.Context) ([]districts.TitledDistrict, error) {
 	logs, err := s.AnsweringLogs(ctx)
 	if err != nil {
@@ -146,8 +153,11 @@ func (s *Snapshot) TitledDistricts(ctx context.Context) ([]districts.TitledDistr
 	return titled, nil
 }
 
-// TitlesElsewhere returns the titles of other districts and of their units, keyed as a district file names them:
-// "district" and "district:unit". It skips empty names, and local units, which have no colon.
+// TitlesElsewhere returns display titles for the given districts and units. It is needed when a district's
+// configuration refers to other districts, or to their units.
+//
+// A unit of another district is written "district:unit", and the result is keyed by the names as given. Empty names are
+// skipped. So are units without a prefix, because they belong to the district itself.
 func (s *Snapshot) TitlesElsewhere(ctx context.Context, districts, units []string) (map[string]string, error) {
 	titles := map[string]string{}
 	for _, name := range slices.Concat(districts, units) {
@@ -165,8 +175,8 @@ func (s *Snapshot) TitlesElsewhere(ctx context.Context, districts, units []strin
 	return titles, nil
 }
 
-// titleElsewhere returns the title for "district" or "district:unit". A district that does not answer gets the title
-// that was last read, and its units appear by their ids.
+// titleElsewhere returns the display title for a name of the form "district" or "district:unit". A unit's title has the
+// form "Unit (District)". If the district is unreachable, its last known title is used, and a unit is shown by its id.
 func (s *Snapshot) titleElsewhere(ctx context.Context, name string) (string, error) {
 	district, unit, isUnit := strings.Cut(name, ":")
 	if !s.Answers(ctx, district) {
@@ -187,8 +197,8 @@ func (s *Snapshot) titleElsewhere(ctx context.Context, name string) (string, err
 	}
 
 	described, err := s.District(ctx, district)
-	// A district that does not exist answers too, but has no register to take the unit's title from. A file may bind
-	// a unit of a district that has not been loaded yet.
+	// A district file may refer to a unit of a district that has not been created yet. Such a district counts as
+	// reachable, but has no configuration log to supply the unit's title.
 	if errors.Is(err, errs.ErrNotFound) {
 		return unit + " (" + districtTitle + ")", nil
 	}
@@ -198,7 +208,8 @@ func (s *Snapshot) titleElsewhere(ctx context.Context, name string) (string, err
 	return described.UnitTitle(unit) + " (" + districtTitle + ")", nil
 }
 
-// History describes the changes of a register. runs are the procedures whose titles it may need.
+// History describes changes to a district's configuration for display, with titles in place of ids. The runs parameter
+// lists the procedures that the district runs, which supply some of the titles.
 func (s *Snapshot) History(
 	ctx context.Context, district *presenter.District, changes []configlog.Change, runs []*source.Summary,
 ) (adminview.ConfigLogHistory, error) {
@@ -211,7 +222,8 @@ func (s *Snapshot) History(
 		return adminview.ConfigLogHistory{}, err
 	}
 
-	// A register also names procedures that its district does not run: those that have ended, or are for its wards.
+	// A configuration log also names procedures that the district does not run: those that it has stopped running, and
+	// those that a province adopts for its wards.
 	versions, err := s.Node.Machines.List(ctx)
 	if err != nil {
 		return adminview.ConfigLogHistory{}, errmap.Wrap(err)
@@ -225,13 +237,14 @@ func (s *Snapshot) History(
 	return doc, errmap.Unreadable(err)
 }
 
-// districtKey identifies the response for a district in one language.
+// districtKey is the key under which a district's description is cached.
 type districtKey struct {
 	district string
 	lang     i18n.Lang
 }
 
-// cachedDistrict is the response for a district, with the data from which it was built.
+// cachedDistrict is a cached description of a district. The fields after doc are the inputs from which doc was built,
+// which show whether it is still valid.
 type cachedDistrict struct {
 	doc       view.District
 	configLog *configlog.State
@@ -239,8 +252,11 @@ type cachedDistrict struct {
 	runs      []*source.Summary
 }
 
-// CachedResponse returns the part of the response for a district that is the same for all callers. Every page needs
-// it, and it grows with the procedures, so it is cached for as long as the register, the names and runs are the same.
+// CachedResponse returns the part of a district's description that is the same for all callers. The runs parameter
+// lists the procedures that the district runs.
+//
+// Every web page needs this description, and it grows with the number of procedures. It is therefore cached until the
+// district's configuration log, display names or procedures change.
 func (s *Source) CachedResponse(
 	ctx context.Context, district *presenter.District, runs []*source.Summary,
 ) (view.District, error) {
@@ -257,7 +273,7 @@ func (s *Source) CachedResponse(
 		return view.District{}, err
 	}
 
-	// The wards of a province have equal procedures, so they share one list.
+	// The districts of a province usually run the same procedures, so let them share one list in memory.
 	last, isKnown := s.lastProcedures.Get(district.Lang)
 	if isKnown && reflect.DeepEqual(last, doc.Procedures) {
 		doc.Procedures = last
@@ -268,8 +284,9 @@ func (s *Source) CachedResponse(
 	return doc, nil
 }
 
-// addFormerRoles adds the titles of the roles that are still bound, and that only replaced or withdrawn versions need.
-// An open case may wait for such a role, so an administrator must be able to give it to somebody.
+// addFormerRoles adds to doc.Roles the titles of roles from procedure versions that the district no longer runs. An
+// open case on an old version may still need such a role, so an administrator must be able to give it to somebody. A
+// role is added only if it is still assigned to a unit.
 func (s *Source) addFormerRoles(ctx context.Context, district *presenter.District, doc *view.District) error {
 	published, err := s.Node.Machines.AllVersions(ctx)
 	if err != nil {
@@ -279,7 +296,9 @@ func (s *Source) addFormerRoles(ctx context.Context, district *presenter.Distric
 	org := district.Organisation()
 	for _, name := range slices.Sorted(maps.Keys(published)) {
 		for _, version := range district.ConfigLog.Timeline.Versions(name) {
-			isStored := slices.Contains(published[name], version) // a trial's store lacks the former versions
+			// Skip a version that the store lacks. That happens in the temporary store that is used to try out a
+			// procedure.
+			isStored := slices.Contains(published[name], version)
 			if !isStored || version == org.Version(name) {
 				continue
 			}

@@ -8,55 +8,58 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Scope says who asks, in which language, about which district and as of when. It is a plain value, so a copy shares
-// nothing that can change. Only [Source.As] and [Source.Operator] make a usable Scope.
+// Scope describes an API call: who is calling, in which language, about which district and as of when. It is a plain
+// value, and can be copied freely. Create one with [Source.As] or [Source.Operator]; the zero value is not usable.
 type Scope struct {
-	// Who is the caller. For the operator it has only a channel.
+	// Who is the caller. For the operator, only its Channel is set.
 	Who Caller
-	// IsOperator reports that the caller is the operator, who has every right.
+	// IsOperator means that the caller is the server's operator, who has every permission.
 	IsOperator bool
-	// Applicant is the applicant for whom the operator acts, if it is set.
+	// Applicant, if set, is the applicant on whose behalf the operator makes the call.
 	Applicant Applicant
 	// Lang is the language of the response.
 	Lang i18n.Lang
-	// Within is the district that the caller asks about, or "" for all that they may see.
+	// Within is the district that the call is about, or "" for all that the caller may see.
 	Within string
-	// IsConfined reports that cases are looked up only in the district Within.
+	// IsConfined means that cases are looked up only in the district named by Within.
 	IsConfined bool
-	// RewoundTo is the time that the caller asks about, or zero.
+	// RewoundTo is the past time that the call asks about, or zero for now.
 	RewoundTo time.Time
-	// RewoundToEntry names that time by an entry instead, or is nil.
+	// RewoundToEntry, if not nil, gives that time as a journal entry instead.
 	RewoundToEntry *EntryRef
-	// AdmitsOutsiders is set within the methods that a service may call without an officer.
+	// AdmitsOutsiders is set by the API methods that an external program may call without acting for an officer.
 	AdmitsOutsiders bool
-	// AdmitsDesks is set within the methods that a desk may call for the cases it took in for another district.
+	// AdmitsDesks is set by the API methods that a front desk may call for cases that it accepted on behalf of another
+	// district.
 	AdmitsDesks bool
 
-	source *Source // of the engine that is asked
+	source *Source // the source of the engine that is being called
 }
 
-// EntryRef names an entry of a case.
+// EntryRef identifies one entry in a case's journal.
 type EntryRef struct {
 	// Case is the case's id, number or key, as the caller gave it.
 	Case string
-	// Seq counts from 1.
+	// Seq is the entry's sequence number, starting at 1.
 	Seq int64
 }
 
-// As returns the scope of an officer or a service about their own district, as it is now.
+// As returns the scope for calls by an officer or an external program. The scope is about the caller's own district, at
+// the present time, in the default language.
 func (s *Source) As(who view.Identity) Scope {
 	return Scope{Who: Caller{who}, Lang: s.Config.Language, Within: who.District, source: s.Today}
 }
 
-// Operator returns the scope of the operator about all districts, as they are now.
+// Operator returns the scope for calls by the server's operator, who has every permission. The scope is about all
+// districts, at the present time.
 func (s *Source) Operator() Scope {
 	scope := s.As(view.Identity{Channel: s.Config.OperatorChannel})
 	scope.IsOperator = true
 	return scope
 }
 
-// Person names whoever asks apart from all others: the applicant if there is one, or else the caller. It
-// may be personal.
+// Person returns a string that identifies who the call is for: the applicant if there is one, and otherwise the caller.
+// The string may contain personal data.
 func (s Scope) Person() string {
 	if s.Applicant.IsSet() {
 		return s.Applicant.Person()
@@ -64,38 +67,43 @@ func (s Scope) Person() string {
 	return s.Who.Person()
 }
 
-// In returns a copy of the scope that asks for a response in a language.
+// In returns a copy of the scope whose responses are in the given language.
 func (s Scope) In(lang i18n.Lang) Scope {
 	s.Lang = lang.Known()
 	return s
 }
 
-// ConfinedTo returns a copy of the scope that is about one district only or, for "", about all.
+// ConfinedTo returns a copy of the scope that is limited to one district. If district is "", the copy covers all
+// districts.
 func (s Scope) ConfinedTo(district string) Scope {
 	s.Within = district
 	s.IsConfined = district != ""
 	return s
 }
 
-// Rewound returns a copy of the scope that asks about a time. The zero time and a future time mean now.
+// Rewound returns a copy of the scope that shows the data as it was at the given time. A zero or future time means now.
 func (s Scope) Rewound(to time.Time) Scope {
 	s.RewoundTo = calendar.Truncate(to)
 	s.RewoundToEntry = nil
 	return s
 }
 
-// IsRewound reports whether the scope asks about another time.
+// IsRewound reports whether the scope asks about a particular time or journal entry, instead of the present.
 func (s Scope) IsRewound() bool { return !s.RewoundTo.IsZero() || s.RewoundToEntry != nil }
 
-// WithOutsiders returns a copy for a method that knows what to show to a service that acts for no officer. Every other
-// method refuses such a caller.
+// WithOutsiders returns a copy of the scope that accepts calls from an external program acting on its own, rather than
+// for an officer. API methods refuse such callers by default. A method calls WithOutsiders to opt in, and must then
+// limit what the program sees.
 func (s Scope) WithOutsiders() Scope {
 	s.AdmitsOutsiders = s.AdmitsOutsiders || s.Who.IsOutsider()
 	return s
 }
 
-// WithDesks returns a copy for a method that knows what to show to a receiving desk: an office that takes in
-// applications for the other districts of its province. A service never receives for another district.
+// WithDesks returns a copy of the scope in which a front desk has access to the cases that it accepted for other
+// districts. API methods deny that access by default. A method calls WithDesks to opt in, and must then limit what the
+// desk sees.
+//
+// It has no effect for an external program, which never accepts cases for another district.
 func (s Scope) WithDesks() Scope {
 	s.AdmitsDesks = s.AdmitsDesks || s.Who.Service == nil
 	return s

@@ -18,14 +18,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Snapshot is what one call sees. It remembers what it has read, so it must not outlive the call. It is not safe for
-// concurrent use.
+// Snapshot is one API call's view of districts and cases. It caches what it reads, so it must not outlive the call. It
+// is not safe for concurrent use.
 type Snapshot struct {
-	// Source answers as of the call's time. Rights are checked with its field Today, because the caller's current
-	// rights apply.
+	// Source shows the data as of the call's time. Permissions are checked against Source.Today, because the caller's
+	// current permissions apply even to the past.
 	*Source
 	Scope
-	// At is the time of the response. It is zero in a call that is no query, until that call sets it.
+	// At is the time that the response describes. In a call other than a query, it is zero until the call sets it.
 	At time.Time
 	// NamesAreOptional makes responses show ids if the display names cannot be read.
 	NamesAreOptional bool
@@ -34,10 +34,10 @@ type Snapshot struct {
 	copyInfo  *store.Copy
 	scoped    []store.District          // see VisibleLogs
 	damaged   map[store.Key]damagedCase // see LeaveOutDamaged
-	missing   map[string]bool           // by district; false for one that is known to answer
+	missing   map[string]bool           // by district: true if unreachable, false if known to be reachable
 }
 
-// New returns the snapshot for a scope. It shows the store as it is now, until [Snapshot.Project] or
+// New returns the snapshot for one API call. It shows the store as it is, until [Snapshot.Project] or
 // [Snapshot.RewindToEntry] is called.
 func New(scope Scope) Snapshot {
 	return Snapshot{
@@ -49,8 +49,11 @@ func New(scope Scope) Snapshot {
 	}
 }
 
-// Project makes the snapshot that of a query. It then shows the store below as of the scope's time, with everything
-// that has fallen due by then.
+// Project prepares the snapshot for a read-only query. The snapshot then shows the data as of s.RewoundTo, or as of now
+// if that is zero. The below parameter is the store to read.
+//
+// Background work may lag, so that a timer has expired but is not recorded yet. The snapshot applies such work as cases
+// are read, in an in-memory overlay. Nothing is written to the store.
 func (s *Snapshot) Project(ctx context.Context, below store.Store) error {
 	now, err := s.Districts.QueryTime(ctx)
 	if err != nil {
@@ -66,22 +69,27 @@ func (s *Snapshot) Project(ctx context.Context, below store.Store) error {
 	s.Source = s.over(overlay.NewOverlay(below, s.At, isPast), isPast)
 	s.projector = node.NewProjector(s.Node, s.At, isPast)
 
-	// Reading where the district's log ends tells the cache of registers whether its copy is current, so that the query
-	// need not read the register again. The operator may have no district to ask about.
+	// The result is not needed here. Reading where the district's logs end tells the cache whether its copy of the
+	// configuration log is current, which saves the query from reading that log again. The district is "" only for the
+	// operator.
 	if district := cmp.Or(s.Within, s.Who.District); district != "" {
 		_, err = s.Node.Districts.Logs(ctx, district)
 	}
 	return errmap.Wrap(err)
 }
 
-// RewindToEntry is [Snapshot.Project] for the time of an entry. It hides all later entries of that case.
+// RewindToEntry prepares the snapshot for a query about the moment just after one journal entry. The key parameter
+// identifies the case, and seq is the entry's sequence number. It returns ErrNotFound if there is no such entry.
+//
+// The snapshot then shows the given store as it was at that moment. Later entries of the case are hidden, even if they
+// have the same time.
 func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, key store.Key, seq int64) error {
 	now, err := s.Districts.QueryTime(ctx)
 	if err != nil {
 		return err
 	}
 
-	// The entry may have fallen due and not be written yet, so bring the case up to now first.
+	// The entry may be due but not written yet, so first bring the case up to the present.
 	projected := overlay.NewOverlay(below, now, false)
 	present := s.over(projected, false).Node
 	if err := node.NewProjector(present, now, false).Cases(ctx, key); err != nil {
@@ -101,18 +109,19 @@ func (s *Snapshot) RewindToEntry(ctx context.Context, below store.Store, key sto
 	overlay.EndAt(key, seq)
 	s.Source = s.over(overlay, true)
 	s.At = then.Case.At
-	clear(s.described) // they were read as of the present
+	clear(s.described) // the cached districts describe the present, not the entry's time
 	return nil
 }
 
-// UseLanguage makes the rest of the call answer in a language.
+// UseLanguage sets the language of the response for the rest of the call.
 func (s *Snapshot) UseLanguage(lang i18n.Lang) {
 	s.Scope = s.In(lang)
 	clear(s.described)
 }
 
-// ForLookup returns the source in which cases are looked up. A query about the past finds them in
-// the present, so that it can say when a case was opened.
+// ForLookup returns the source to use for finding a case by its number or id. For a query about the past, that is the
+// store as it is today. A case that did not exist yet is then still found, so that the error can say when it was
+// opened.
 func (s *Snapshot) ForLookup() *Source {
 	if s.IsPast {
 		return s.Today
@@ -120,7 +129,9 @@ func (s *Snapshot) ForLookup() *Source {
 	return s.Source
 }
 
-// BackupInfo describes the store if it is a backup that nobody has written to since.
+// BackupInfo reports whether the store is an untouched backup, one that nothing has written to since it was made. If
+// so, the result describes the backup. Otherwise the result's At field is zero. The result is cached for the rest of
+// the call.
 func (s *Snapshot) BackupInfo(ctx context.Context) (store.Copy, error) {
 	if s.copyInfo == nil {
 		info, err := storecopy.CopyInfo(ctx, s.Config.Store)
@@ -132,7 +143,8 @@ func (s *Snapshot) BackupInfo(ctx context.Context) (store.Copy, error) {
 	return *s.copyInfo, nil
 }
 
-// Refused returns a refusal as an error, with its details.
+// Refused converts the refusal of a command into the error that the API returns, with its messages in the caller's
+// language. The district and id parameters identify the case.
 func (s *Snapshot) Refused(district, id string, refusal *casefile.Refusal) *errs.RefusedError {
 	var fields []errs.FieldError
 	for _, bad := range refusal.Fields {

@@ -16,19 +16,25 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A district that does not answer must not affect the others. A query about one district reads no other, except those
-// that its response mentions. A query about many districts omits those that do not answer, and names them. A change
-// that needs all districts fails.
+// An unreachable district must not affect the others:
+//
+//   - A query about one district reads no other districts, except those that its response mentions.
+//   - A query about many districts omits the unreachable ones, and names them in the response.
+//   - A change that needs all districts fails.
 
-// VisibleLogs returns the logs that a query about all districts covers, sorted: those in which the caller may have a
-// post. For the operator, and for an officer who may be a delegate, it omits the lineages that do not answer.
+// VisibleLogs returns the districts to search when a query names none, sorted by id. The server's operator gets all
+// districts. An officer gets their own district, any district that has made them its auditor or administrator, and the
+// districts merged into these.
+//
+// For the operator, auditors and administrators, unreachable districts are omitted, and are recorded for
+// [Snapshot.MissingDistricts].
 func (s *Snapshot) VisibleLogs(ctx context.Context) ([]store.District, error) {
-	if s.scoped != nil { // this call has worked the scope out already
+	if s.scoped != nil { // already computed during this call
 		return s.scoped, nil
 	}
 
-	// Most officers can have a post only in their own lineage. For them no other district is read. The operator has
-	// every right everywhere, and so is spared both tests of posts.
+	// Most officers have access only to their own district and those merged with it, so avoid reading any others. The
+	// operator has access everywhere, and needs no check.
 	if !s.IsOperator {
 		own, err := s.Today.onlyLogsOf(ctx, s.Who)
 		if err != nil {
@@ -44,7 +50,7 @@ func (s *Snapshot) VisibleLogs(ctx context.Context) ([]store.District, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !s.IsOperator { // the caller may be a delegate, and only the other districts' registers say where
+	if !s.IsOperator { // the caller may be an auditor or administrator elsewhere, which only the other districts record
 		logs, err = s.logsWithPost(ctx, logs)
 		if err != nil {
 			return nil, err
@@ -55,10 +61,13 @@ func (s *Snapshot) VisibleLogs(ctx context.Context) ([]store.District, error) {
 	return logs, nil
 }
 
-// onlyLogsOf returns the logs of an officer's lineage, or nil if the officer may also have a post in another.
+// onlyLogsOf returns all the districts to which an ordinary officer has access: their own, and the districts merged
+// with it. This saves reading every district to look for the officer's permissions.
+//
+// It returns nil for an auditor or administrator, because any other district may have granted them access too.
 func (s *Source) onlyLogsOf(ctx context.Context, who Caller) ([]string, error) {
 	home, org, err := s.Districts.LineageOf(ctx, who.District)
-	if errors.Is(err, errs.ErrNotFound) { // an officer of an unknown district has no post elsewhere
+	if errors.Is(err, errs.ErrNotFound) { // an officer of an unknown district has no access elsewhere
 		return []string{who.District}, nil
 	}
 	if err != nil {
@@ -71,23 +80,26 @@ func (s *Source) onlyLogsOf(ctx context.Context, who Caller) ([]string, error) {
 	return append([]string{home}, org.Continues()...), nil
 }
 
-// logsWithPost keeps the logs of the caller's lineage, and of the lineages that delegate to the caller. It also
-// removes from s.missing the districts in which the caller had no post when they were last read.
+// logsWithPost filters logs, in place, to the districts in which the calling officer has a position. These are the
+// officer's own district, any district that has made them its auditor or administrator, and the districts merged into
+// these.
+//
+// It also removes from s.missing the unreachable districts in which the officer is known to have no position.
 func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]store.District, error) {
 	home, org, err := s.Today.Districts.LineageOf(ctx, s.Who.District)
 	if err != nil {
 		return nil, err
 	}
-	// Only the roles of auditor and administrator can be delegated to another lineage.
+	// Only auditors and administrators can have a position outside their own district.
 	hasPost := func(meta *configlog.Metadata) bool {
 		post := districts.DelegatedPost(s.Who.Officer, home, org, meta.Overseers)
 		return meta.District == home || post.IsAuditor || post.IsAdministrator
 	}
 
-	// The response names the missing districts, and a delegate need not be told of those that are not theirs. One whose
-	// register this node has not read stays, because it may be theirs.
+	// The response names the unreachable districts, but the caller need not hear about districts that are not theirs.
+	// Keep a district that this engine has never read, because it may be theirs.
 	maps.DeleteFunc(s.missing, func(name string, isMissing bool) bool {
-		if !isMissing { // the entry only remembers that the district answers, which saves asking it again
+		if !isMissing { // the entry only caches that the district is reachable
 			return false
 		}
 		last := s.Today.Node.ConfigLogs.LastMetadata(name)
@@ -99,7 +111,7 @@ func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]s
 		return nil, err
 	}
 
-	// The post in a log is the post in the district that now continues it.
+	// For a district that was merged into another, the caller's position in that other district counts.
 	hasPostIn := map[string]bool{}
 	lineageOf := map[string]string{}
 	for _, meta := range metadata {
@@ -109,7 +121,8 @@ func (s *Snapshot) logsWithPost(ctx context.Context, logs []store.District) ([]s
 	return slices.DeleteFunc(logs, func(log store.District) bool { return !hasPostIn[lineageOf[log.Name]] }), nil
 }
 
-// AnsweringLogs returns the logs of all lineages that answer, sorted, and records the other lineages as missing.
+// AnsweringLogs returns all reachable districts, sorted by id, and records the others for [Snapshot.MissingDistricts].
+// Districts that have been merged are treated as a group: if one is unreachable, all of them are omitted.
 func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) {
 	answering, err := s.Node.Districts.Logs(ctx)
 	missing, err := directory.Missing(err)
@@ -121,7 +134,8 @@ func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) 
 	}
 	s.addMissing(missing...)
 
-	// A lineage that lacks one of its logs is omitted as a whole, because the rest would pass for all of its cases.
+	// If one of several merged districts is unreachable, omit the others too. Otherwise their cases would be mistaken
+	// for all the cases of the combined district.
 	metadata, err := s.Today.Districts.ListMetadata(ctx, answering)
 	if err != nil {
 		return nil, err
@@ -132,7 +146,7 @@ func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) 
 	}
 	for _, meta := range metadata {
 		lineage := append([]string{meta.District}, meta.Continues...)
-		// If the continuing district is the missing one, only the metadata of its predecessors shows the lineage.
+		// The unreachable district may be the one that absorbed the others. Only their metadata then shows the merger.
 		if meta.ContinuedBy != "" {
 			lineage = append(lineage, meta.ContinuedBy)
 		}
@@ -144,8 +158,11 @@ func (s *Snapshot) AnsweringLogs(ctx context.Context) ([]store.District, error) 
 	return slices.DeleteFunc(answering, func(log store.District) bool { return s.missing[log.Name] }), nil
 }
 
-// LogsInScope returns the logs of a district's lineage, as from reads them. For "" it returns the logs of
+// LogsInScope returns the ids of the districts whose cases a call should search. These are the given district and the
+// districts merged into it. If district is "", they are all the districts to which the caller has access; see
 // [Snapshot.VisibleLogs].
+//
+// The from parameter selects the view of the store, past or present, that decides which districts exist.
 func (s *Snapshot) LogsInScope(ctx context.Context, from *Source, district string) ([]string, error) {
 	if district != "" {
 		return from.Districts.Logs(ctx, district)
@@ -155,7 +172,8 @@ func (s *Snapshot) LogsInScope(ctx context.Context, from *Source, district strin
 	return from.Districts.ExistingDistricts(ctx, districts.NamesOf(all)), err
 }
 
-// DistrictsInScope returns one district for each lineage in [Snapshot.VisibleLogs].
+// DistrictsInScope returns the ids of the districts that a query covers by default. These are the reachable districts
+// to which the caller has access; see [Snapshot.VisibleLogs]. Districts that have been merged into another are omitted.
 func (s *Snapshot) DistrictsInScope(ctx context.Context) ([]string, error) {
 	all, err := s.LogsInScope(ctx, s.Source, "")
 	if err != nil {
@@ -164,8 +182,9 @@ func (s *Snapshot) DistrictsInScope(ctx context.Context) ([]string, error) {
 	return s.Districts.LineagesAmong(ctx, all)
 }
 
-// Answers reports whether a district that a response only mentions can be read now. If not, the district is recorded
-// as missing.
+// Answers reports whether a district is reachable. Call it before reading a district that a response only mentions, so
+// that an outage there does not fail the response. The result is cached for the rest of the call, and an unreachable
+// district is recorded for [Snapshot.MissingDistricts].
 func (s *Snapshot) Answers(ctx context.Context, district string) bool {
 	if _, known := s.missing[district]; !known {
 		s.missing[district] = s.Node.Districts.Reach(ctx, district) != nil
@@ -179,22 +198,23 @@ func (s *Snapshot) addMissing(districts ...string) {
 	}
 }
 
-// MissingDistricts returns the districts that the response omits because they did not answer.
+// MissingDistricts returns the districts that the response omits because they were unreachable during this call, sorted
+// by id.
 func (s *Snapshot) MissingDistricts() view.Missing {
-	// Bringing cases up to the query's time may also have met districts that do not answer. Only Project sets a
-	// projector.
+	// The projector may also have found unreachable districts while bringing cases up to the query's time. Only Project
+	// sets a projector.
 	if s.projector != nil {
 		s.addMissing(s.projector.Missing()...)
 	}
 
 	var doc view.Missing
 	for _, name := range slices.Sorted(maps.Keys(s.missing)) {
-		if !s.missing[name] { // the map also remembers the districts that are known to answer
+		if !s.missing[name] { // the map also caches the districts that are known to be reachable
 			continue
 		}
 
-		// Where AnsweringLogs has recorded a whole lineage, it is enough to name the district that continues the
-		// others. last is nil if this node has not read the district, which is then named in any event.
+		// If merged districts are missing together, name only the district that absorbed the others. last is nil if
+		// this engine has never read the district, which is then always named.
 		last := s.Today.Node.ConfigLogs.LastMetadata(name)
 		if last != nil && s.missing[last.ContinuedBy] {
 			continue
@@ -206,7 +226,8 @@ func (s *Snapshot) MissingDistricts() view.Missing {
 	return doc
 }
 
-// UnlessMissing returns an error if the call has left out a district.
+// UnlessMissing returns an error that names the districts which this call has found unreachable, or nil if there are
+// none. Use it when an incomplete answer would be wrong.
 func (s *Snapshot) UnlessMissing() error {
 	var names []string
 	for _, missing := range s.MissingDistricts() {

@@ -1,7 +1,8 @@
-// Package shipped ships the indicator frameworks, and reads frameworks by other authors. A framework says which
-// findings motcua looks for, and sets their thresholds. Package finding applies it to cases.
+// Package shipped provides the built-in indicator sets, and parses custom ones. An indicator set says which problems
+// motcua looks for in cases, such as buck-passing, and with what thresholds.
 //
-// Package report offers both functions to other programs.
+// The engine calls this package when it loads a district's configuration and when it runs an audit. Other programs use
+// it through package report.
 package shipped
 
 import (
@@ -18,17 +19,21 @@ import (
 //go:embed *.yaml
 var indicatorSetFiles embed.FS
 
-// shippedIndicatorSets caches frameworks by name. They are immutable.
+// shippedIndicatorSets caches the parsed built-in indicator sets by name. The sets are immutable.
 var shippedIndicatorSets sync.Map
 
-// IndicatorSet returns the shipped framework "standard", "general" or "logs"; report.Framework says what each is
-// for. An empty name means "standard". Any other name gives an error. The result is shared and immutable.
+// IndicatorSet returns a built-in indicator set, the rules that detect problems in cases. The result is shared and
+// immutable. The name must be one of these:
+//
+//   - "standard" or "", the full set, which includes Vietnamese legal rules;
+//   - "general", the same without the Vietnamese rules;
+//   - "logs", the set for event logs that are imported from other systems.
 func IndicatorSet(name string) (*finding.IndicatorSet, error) {
 	name = cmp.Or(name, "standard")
 	if cached, ok := shippedIndicatorSets.Load(name); ok {
 		return cached.(*finding.IndicatorSet), nil
 	}
-	// This one has no file. general derives it from "standard" once, so it needs no place in the cache.
+	// The set "general" has no file. It is derived from "standard" only once, so it needs no place in the cache.
 	if name == "general" {
 		return general()
 	}
@@ -46,17 +51,17 @@ func IndicatorSet(name string) (*finding.IndicatorSet, error) {
 	return indicatorSet, nil
 }
 
-// vietnameseIndicators are the indicators of "standard" that check a case against a Vietnamese rule, or compute a
-// Vietnamese score.
+// vietnameseIndicators lists the indicators of the set "standard" that apply only in Viet Nam, because they check a
+// Vietnamese legal rule or compute a Vietnamese score.
 var vietnameseIndicators = []string{
 	"improper-supplement", "missing-apology",
 	"task-statuses", "progress-766", "one-door-9",
 }
 
-// general derives the framework "general" from "standard". It omits the Vietnamese indicators, the legal sources
-// and the manifestations.
+// general returns the indicator set "general", for use outside Viet Nam. It is the set "standard" without
+// vietnameseIndicators, the legal sources and the manifestations (the Vietnamese list of kinds of misconduct).
 var general = sync.OnceValues(func() (*finding.IndicatorSet, error) {
-	text, _ := indicatorSetFiles.ReadFile("standard.yaml") // embedded: cannot fail
+	text, _ := indicatorSetFiles.ReadFile("standard.yaml") // an embedded file can always be read
 	standard, err := Read("standard.yaml", text)
 	if err != nil {
 		return nil, err
@@ -73,12 +78,12 @@ var general = sync.OnceValues(func() (*finding.IndicatorSet, error) {
 		data.Indicators = append(data.Indicators, kept)
 	}
 
-	indicatorSet, _ := finding.NewIndicatorSet(data) // a part of a framework has no faults
+	indicatorSet, _ := finding.NewIndicatorSet(data) // a subset of a valid set is valid
 	return indicatorSet, nil
 })
 
-// Read parses and checks the YAML text of an indicator framework. file is used only in error messages. The error is
-// a *source.Error with all problems.
+// Read parses and validates b, the YAML text of an indicator set. The file name is used only in error messages. If the
+// text is invalid, the error is a *source.Error that lists the problems.
 func Read(file string, b []byte) (f *finding.IndicatorSet, err error) {
 	_, err = source.IndicatorSet(file, b, func(d indicator.Data) (diags []indicator.Diagnostic) {
 		if _, retired := indicator.WithoutRetired(d); len(retired) > 0 {

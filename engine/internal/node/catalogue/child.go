@@ -6,8 +6,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// CanOpen reports whether a version of a parent fits a version of its written child: they agree on the values that
-// they pass, and the child has every ending that the parent's guards name.
+// CanOpen reports whether a case of the parent procedure can open a child case under the given version of the child
+// procedure. The two are published separately, so their versions may be incompatible. The result is cached.
+//
+// They are compatible if they agree on the values passed between them, and the child has every outcome that the
+// parent's conditions mention. A confidential parent also needs a confidential child.
 func (m *Machines) CanOpen(parent, child Published) bool {
 	cache := m.cache.Load()
 	key := [2]string{parent.RulesHash, child.RulesHash}
@@ -21,9 +24,13 @@ func (m *Machines) CanOpen(parent, child Published) bool {
 		}
 		return nil
 	})
-	// The parent has compiled before, so only this child can make a value in a guard impossible.
+	// Compiling the parent against this child reveals any mismatch. Diagnostic C34 means that the two disagree about
+	// the values passed between them. C22 means that a condition tests for an impossible value, such as an outcome that
+	// the child lacks. The parent has compiled before, so only this child can be the cause of a C22.
 	fits := !slices.ContainsFunc(diags, func(f procedure.Diagnostic) bool {
-		if f.Cause == "confidential" { // another district may keep its part secret, but must not reveal the parent
+		// This diagnostic means that only one of the two procedures is confidential. A confidential child is harmless,
+		// but a non-confidential child would reveal a confidential parent.
+		if f.Cause == "confidential" {
 			return parent.Confidential
 		}
 		passesOtherValues := f.Code == "C34" && slices.Contains(f.Args, child.Name)

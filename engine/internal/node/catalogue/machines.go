@@ -1,7 +1,12 @@
-// Package catalogue keeps the published versions of procedures. [Machines] compiles a stored file when it is first
-// needed and caches the result, finds the version to which a case is pinned, and publishes new files.
+// Package catalogue publishes procedure versions to a store, and loads them as compiled state machines. The engine
+// calls it whenever it needs the procedure of a case. [Machines] compiles a stored file on first use, and caches the
+// result.
 //
-// It does not know which district runs which version; that is in the district's register. The files that ship with
+// A version is identified by its name and number, or by its rules hash, which covers everything that affects behaviour.
+// Its texts, such as titles and labels, have a separate texts hash. A version can be republished with new texts, but
+// never with new rules.
+//
+// Which version a district runs is recorded in the district's configuration log, and not here. The files that ship with
 // motcua are in package procedures, and the compiler is in package source.
 package catalogue
 
@@ -23,23 +28,29 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Machines caches compiled procedures, and publishes new ones. It is safe for concurrent use.
+// Machines loads and caches the compiled procedures of a store, and publishes new versions. It is safe for concurrent
+// use.
 type Machines struct {
 	store store.Definitions
 	cache atomic.Pointer[cache]
 }
 
-// cache holds what was read from the store since the last [Machines.ClearCache]. A call takes it before it reads the
-// store, so that what it finds in a history that is lost meanwhile goes into a cache that is no longer used.
+// cache holds what has been read from the store since the last [Machines.ClearCache]. In its keys, a rules hash
+// identifies a procedure version, and a texts hash identifies an edition of that version's titles and labels.
+//
+// A method must load the cache pointer before it reads the store. If the store is restored from a backup in the
+// meantime, the stale result then goes into the discarded cache, and not into the new one.
 type cache struct {
 	mu          sync.RWMutex
-	defs        []store.Definition      // those read so far, in the order of publication
-	byRulesHash map[string]Published    // with the latest texts
-	byTextsHash map[[2]string]Published // by rules hash and texts hash, if that is an earlier one or a request's
+	defs        []store.Definition   // the stored files read so far, in order of publication
+	byRulesHash map[string]Published // each version with its latest display texts
+	// byTextsHash holds versions with older texts, and child procedures that are defined inside a parent's file. The
+	// key is the rules hash and the texts hash.
+	byTextsHash map[[2]string]Published
 	rulesHashes map[Version]string
-	summaries   map[Version]*source.Summary // with the latest texts
-	byFileHash  map[[32]byte]Published      // those published by this process
-	listed      []Listed                    // the result of List for the first listedDefs of defs
+	summaries   map[Version]*source.Summary // with the latest display texts
+	byFileHash  map[[32]byte]Published      // the files that this process has published
+	listed      []Listed                    // the result of List for defs[:listedDefs]
 	listedDefs  int
 	fits        sync.Map // the results of CanOpen, by the two rules hashes
 }
@@ -50,14 +61,15 @@ type Version struct {
 	Number int
 }
 
-// New returns an empty cache of the procedures in a store.
+// New returns a Machines for the procedures in s, with an empty cache.
 func New(s store.Definitions) *Machines {
 	m := &Machines{store: s}
 	m.ClearCache()
 	return m
 }
 
-// ClearCache drops what was read from the store. A rules hash may come back with other texts.
+// ClearCache discards everything that was read from the store. It is needed after the store is restored from a backup,
+// because the same version may then have different display texts.
 func (m *Machines) ClearCache() {
 	m.cache.Store(&cache{
 		byRulesHash: map[string]Published{},
@@ -68,8 +80,8 @@ func (m *Machines) ClearCache() {
 	})
 }
 
-// definitions returns all stored definitions in the order of publication. It reads only the new ones. With an error it
-// returns those that it had read before.
+// definitions returns all stored procedure files, in order of publication. It reads only the files that are not cached
+// yet. On an error, it returns the cached files together with the error.
 func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) {
 	cache := m.cache.Load()
 	cache.mu.RLock()
@@ -83,7 +95,7 @@ func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) 
 	if len(more) == 0 {
 		return known, nil
 	}
-	all := append(slices.Clip(known), more...) // a copy, because other callers share known
+	all := append(slices.Clip(known), more...) // Clip forces a copy, because other callers share known
 
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
@@ -93,8 +105,9 @@ func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) 
 	return all, nil
 }
 
-// CopyFrom adopts the compiled procedures of another cache. That is safe because a rules hash means the same in every
-// store; this store's definitions still decide which versions are listed or found by name.
+// CopyFrom adds another catalogue's compiled procedures to this catalogue's cache, to avoid compiling them again. This
+// is safe even if the two use different stores, because procedures are cached by a hash of their rules. This
+// catalogue's own store still determines which versions are listed or found by name.
 func (m *Machines) CopyFrom(other *Machines) {
 	from := other.cache.Load()
 	from.mu.RLock()
@@ -106,7 +119,9 @@ func (m *Machines) CopyFrom(other *Machines) {
 	maps.Copy(to.byRulesHash, from.byRulesHash)
 }
 
-// StartFrom replaces the cache with a copy of another, whose store has the first definitions of this one.
+// StartFrom replaces this catalogue's cache with a copy of another catalogue's cache. It is used for a dry run, so that
+// the procedures need not be read and compiled again. This catalogue's store must list the other store's procedure
+// files first, and in the same order, as an in-memory layer over that store does.
 func (m *Machines) StartFrom(other *Machines) {
 	from := other.cache.Load()
 	from.mu.RLock()
@@ -124,7 +139,8 @@ func (m *Machines) StartFrom(other *Machines) {
 	})
 }
 
-// Source returns the file of a rules hash, with its latest texts.
+// Source returns the YAML file of a procedure version, given the hash of its rules. If the version was republished with
+// reworded titles or labels, Source returns the latest file. It returns nil if there is no such version.
 func (m *Machines) Source(ctx context.Context, rulesHash string) ([]byte, error) {
 	all, err := m.definitions(ctx)
 	for _, d := range slices.Backward(all) {
@@ -135,7 +151,9 @@ func (m *Machines) Source(ctx context.Context, rulesHash string) ([]byte, error)
 	return nil, err
 }
 
-// Mentioning returns the rules hashes whose files contain all the words. It compiles none.
+// Mentioning finds the stored procedure files that contain all the given words as substrings. It identifies each by the
+// hash of its rules, for use with [Machines.Get]. It compiles nothing, so callers use it as a cheap filter before they
+// compile the candidates.
 func (m *Machines) Mentioning(ctx context.Context, words ...string) (rulesHashes []string, err error) {
 	all, err := m.definitions(ctx)
 	for _, def := range all {
@@ -147,17 +165,21 @@ func (m *Machines) Mentioning(ctx context.Context, words ...string) (rulesHashes
 	return rulesHashes, err
 }
 
-// Get returns the machine of a rules hash, with its latest texts. A definition is compiled against the children
-// published before it, so that a procedure that was valid when published stays valid. It does not find the procedure of
-// a request; for the version of a case, use [Machines.Of] or [Machines.LatestOf].
+// Get returns a compiled procedure version, given the hash of its rules. A version's display texts (titles and labels)
+// can be reworded later, and Get uses the latest wording. It returns store.ErrNotFound if there is no such version.
+//
+// Get does not find a child procedure that is defined inside its parent's file. To get the procedure of any case, use
+// [Machines.Of] or [Machines.LatestOf].
 func (m *Machines) Get(ctx context.Context, rulesHash string) (*procedure.Machine, error) {
 	found, err := m.get(ctx, rulesHash)
 	return found.Machine, err
 }
 
-// WithTexts returns a stored version with the texts that a case or an entry names, so that later texts change no
-// history. If those texts are not stored, it returns the latest ones. A district that has joined another database may
-// have left its texts behind.
+// WithTexts returns a procedure version with a particular edition of its display texts, such as titles and labels.
+// Cases and journal entries record a textsHash, so that later rewording does not change how their history reads.
+//
+// If those texts are not stored, WithTexts uses the latest texts. That can happen after a district is relocated from
+// another database.
 func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (Published, error) {
 	latest, err := m.get(ctx, rulesHash)
 	if err != nil {
@@ -176,7 +198,9 @@ func (m *Machines) WithTexts(ctx context.Context, rulesHash, textsHash string) (
 	})
 }
 
-// cacheByTexts returns the procedure that is cached under two hashes, or else caches the one that find returns.
+// cacheByTexts returns a cached procedure version with one particular edition of its titles and labels. The rulesHash
+// identifies the version, and the textsHash identifies the edition. On a cache miss, it calls find and caches the
+// result. Errors are not cached.
 func (m *Machines) cacheByTexts(rulesHash, textsHash string, find func() (Published, error)) (Published, error) {
 	cache := m.cache.Load()
 	key := [2]string{rulesHash, textsHash}
@@ -198,8 +222,9 @@ func (m *Machines) cacheByTexts(rulesHash, textsHash string, find func() (Publis
 	return found, nil
 }
 
-// compileWithTexts compiles the stored definition that has the rules of latest and another texts hash. It returns
-// latest if there is none.
+// compileWithTexts compiles a procedure version with an earlier edition of its display texts (titles and labels). The
+// latest parameter is that version with its newest texts, and textsHash identifies the wanted edition. If none of the
+// stored files has that edition, the version is returned with its newest texts.
 func compileWithTexts(all []store.Definition, latest Published, textsHash string) (Published, error) {
 	for i, def := range all {
 		if def.RulesHash == latest.RulesHash && def.TextsHash == textsHash {
@@ -209,28 +234,36 @@ func compileWithTexts(all []store.Definition, latest Published, textsHash string
 	return latest, nil
 }
 
-// Of returns the version that a case is pinned to, with the case's texts.
+// Of returns the procedure version that case c runs under, with the display texts that c has recorded.
 func (m *Machines) Of(ctx context.Context, c *casefile.Case) (*procedure.Machine, error) {
 	found, err := m.pinned(ctx, Version{Name: c.Procedure, Number: c.Version}, c.RulesHash, c.TextsHash)
 	return found.Machine, err
 }
 
-// Pinned returns the version to which an opening or a migration pins its case, with the texts that the entry names.
+// Pinned returns the procedure version that a journal entry assigns to its case. The entry must either open the case or
+// migrate it to another version. The result has the display texts (titles and labels) that were current when the entry
+// was written.
 func (m *Machines) Pinned(ctx context.Context, e *journal.Entry) (Published, error) {
 	if opening := e.Opening; opening != nil {
 		return m.pinned(ctx, Version{Name: opening.Procedure, Number: opening.Version}, e.Pins(), e.TextsHash())
 	}
-	return m.WithTexts(ctx, e.Pins(), e.TextsHash()) // a request never migrates
+	// The hashes are enough here. The name is needed only for a procedure that is defined inside its parent's file, and
+	// a case of such a procedure never migrates.
+	return m.WithTexts(ctx, e.Pins(), e.TextsHash())
 }
 
-// DefinitionOf returns the definition from which a machine was compiled.
+// DefinitionOf returns the parsed procedure file from which machine was compiled.
 func (m *Machines) DefinitionOf(ctx context.Context, machine *procedure.Machine) (*procedure.Definition, error) {
 	version := Version{Name: machine.Name, Number: machine.Version}
 	found, err := m.pinned(ctx, version, machine.RulesHash, machine.TextsHash)
 	return found.Definition, err
 }
 
-// pinned returns a stored or a derived procedure by its hashes. Only a derived one needs its version.
+// pinned returns the procedure version that a case or journal entry refers to. The rulesHash identifies the version's
+// rules, and the textsHash identifies an edition of its titles and labels.
+//
+// The version parameter is needed only for a request: a child case whose procedure is defined inside its parent's file.
+// Such a procedure is not stored separately, so it cannot be found by its hashes alone.
 func (m *Machines) pinned(ctx context.Context, version Version, rulesHash, textsHash string) (Published, error) {
 	if version.isRequest() {
 		return m.requestWithTexts(ctx, version, rulesHash, textsHash)
@@ -238,7 +271,9 @@ func (m *Machines) pinned(ctx context.Context, version Version, rulesHash, texts
 	return m.WithTexts(ctx, rulesHash, textsHash)
 }
 
-// LatestOf is [Machines.Of] with the latest texts.
+// LatestOf returns the procedure version that a case runs under, with the latest wording of its titles and labels.
+// [Machines.Of] uses the wording that the case recorded instead. Unlike [Machines.Get], LatestOf also works for a
+// request, a child case whose procedure is defined inside its parent's file.
 func (m *Machines) LatestOf(ctx context.Context, c *casefile.Case) (*procedure.Machine, error) {
 	if version := (Version{Name: c.Procedure, Number: c.Version}); version.isRequest() {
 		return m.latestRequest(ctx, version, c.RulesHash)
@@ -246,7 +281,8 @@ func (m *Machines) LatestOf(ctx context.Context, c *casefile.Case) (*procedure.M
 	return m.Get(ctx, c.RulesHash)
 }
 
-// Former returns the versions that a case has migrated from, in that order. They have their latest texts.
+// Former returns the procedure versions that a case ran under before it was migrated to its current version, earliest
+// first. Each has the latest wording of its titles and labels.
 func (m *Machines) Former(ctx context.Context, c *casefile.Case) (former []*procedure.Machine, err error) {
 	for _, rulesHash := range c.Former {
 		found, err := m.Get(ctx, rulesHash)
@@ -258,7 +294,7 @@ func (m *Machines) Former(ctx context.Context, c *casefile.Case) (former []*proc
 	return former, nil
 }
 
-// get returns the compiled procedure of a rules hash, and caches it.
+// get returns a procedure version, given the hash of its rules. It compiles and caches the version on first use.
 func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error) {
 	cache := m.cache.Load()
 	if found := cache.find(rulesHash); found.Machine != nil {
@@ -276,7 +312,11 @@ func (m *Machines) get(ctx context.Context, rulesHash string) (Published, error)
 	return found, nil
 }
 
-// peek returns the procedure of a rules hash from the cache, or else builds it with its latest texts.
+// peek returns a procedure version, given the hash of its rules, without adding it to the cache. It returns
+// store.ErrNotFound if no stored file has the hash.
+//
+// If the version is not cached, peek calls the build function to compile it. That function receives all stored
+// procedure files, and the index of the one to compile.
 func (m *Machines) peek(
 	ctx context.Context, rulesHash string, build func(all []store.Definition, i int) (Published, error),
 ) (Published, error) {
@@ -288,7 +328,7 @@ func (m *Machines) peek(
 	if err != nil {
 		return Published{}, err
 	}
-	for i, def := range slices.Backward(all) { // the last one has the latest texts
+	for i, def := range slices.Backward(all) { // search backwards, because the last match has the latest texts
 		if def.RulesHash == rulesHash {
 			return build(all, i)
 		}
@@ -296,8 +336,8 @@ func (m *Machines) peek(
 	return Published{}, fmt.Errorf("procedure of rules hash %q: %w", rulesHash, store.ErrNotFound)
 }
 
-// Compile compiles all[i] against the children published before it. all is in the order of
-// publication.
+// Compile compiles the stored procedure file all[i]. The files must be in order of publication. Child procedures are
+// looked up only among the earlier files, so a procedure that was valid when it was published stays valid.
 func Compile(all []store.Definition, i int) (*procedure.Machine, error) {
 	found, err := compile(all, i)
 	return found.Machine, err
@@ -309,7 +349,9 @@ func compile(all []store.Definition, i int) (Published, error) {
 	return Published{Machine: machine, Definition: def, Warnings: diags}, diags.Err()
 }
 
-// Find returns a version of a procedure, or store.ErrNotFound. It also finds the procedure of a request.
+// Find returns the procedure version with the given name and number, or store.ErrNotFound. It also finds the procedure
+// of a request, a child case whose procedure is defined inside its parent's file. Such a procedure is named
+// PARENT--CHILD, and has the parent's version number.
 func (m *Machines) Find(ctx context.Context, name string, number int) (Published, error) {
 	if parentName, child := procedure.SplitRequest(name); child != "" {
 		parent, err := m.Find(ctx, parentName, number)
@@ -326,8 +368,8 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 	return m.get(ctx, rulesHash)
 }
 
-// rulesHashOf returns the rules hash of a stored version, or store.ErrNotFound. It caches the result, because the store
-// refuses other rules for a version that it has.
+// rulesHashOf returns the hash of a stored procedure version's rules, or store.ErrNotFound. The result can be cached,
+// because the store never lets the rules of a published version change.
 func (m *Machines) rulesHashOf(ctx context.Context, version Version) (string, error) {
 	cache := m.cache.Load()
 	cache.mu.RLock()
@@ -352,8 +394,8 @@ func (m *Machines) rulesHashOf(ctx context.Context, version Version) (string, er
 	return "", fmt.Errorf("procedure %q version %d: %w", version.Name, version.Number, store.ErrNotFound)
 }
 
-// Confidential returns the names of the procedures that have a confidential version, sorted. The requests of the
-// confidential versions are among the names.
+// Confidential returns the sorted names of the procedures that have at least one confidential version. It includes the
+// child procedures that are defined inside the files of those versions.
 func (m *Machines) Confidential(ctx context.Context) (names []string, err error) {
 	list, err := m.List(ctx)
 	if err != nil {
@@ -364,7 +406,8 @@ func (m *Machines) Confidential(ctx context.Context) (names []string, err error)
 		if !list[i].Confidential {
 			continue
 		}
-		// A request is as confidential as its parent. The list does not show requests, so the version is compiled.
+		// Child procedures defined in this file are confidential too. List does not include them, so compile the file
+		// to find them.
 		machine, err := m.Get(ctx, list[i].RulesHash)
 		if err != nil {
 			return nil, err
@@ -379,14 +422,15 @@ func (m *Machines) Confidential(ctx context.Context) (names []string, err error)
 	return slices.Compact(names), nil
 }
 
-// Listed is a stored version as a list shows it.
+// Listed summarises a stored procedure version for [Machines.List].
 type Listed struct {
 	source.Heading
 	RulesHash, TextsHash string
 }
 
-// List returns every stored version with its latest texts, sorted by procedure and version. It compiles nothing. With
-// an error it returns the list that it made last. The result is shared and must not be changed.
+// List summarises every stored procedure version, sorted by name and version number, without compiling any. Each
+// summary uses the version's latest display texts. On an error, List returns its previous result together with the
+// error. The result is shared and must not be modified.
 func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	cache := m.cache.Load()
 	defs, err := m.definitions(ctx)
@@ -402,14 +446,14 @@ func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 		return list, nil
 	}
 
-	// Only the new definitions are read. One with a known rules hash brings later texts.
+	// Parse only the new files. A file with a known rules hash replaces that version's texts.
 	latest := make(map[string]Listed, len(defs))
 	for _, version := range list {
 		latest[version.RulesHash] = version
 	}
 	for _, def := range defs[listedDefs:] {
 		heading := source.ReadHeading(def.Source)
-		// A version is listed under its stored name and number, because Find looks it up by those.
+		// Use the stored name and number, because Find looks versions up by those.
 		heading.Name = def.Procedure
 		heading.Version = versionOf(def)
 		latest[def.RulesHash] = Listed{Heading: heading, RulesHash: def.RulesHash, TextsHash: def.TextsHash}
@@ -423,8 +467,8 @@ func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	cache.listed = list
 	cache.listedDefs = len(defs)
 
-	// Drop the compiled procedures for which another process has published later texts. One that is not in the list
-	// has no texts to compare with: it came from CopyFrom, or was published after defs was read.
+	// Evict the cached procedures for which another process has published newer texts. Keep a procedure that is not in
+	// the list: it came from CopyFrom or was published after defs was read, so there are no texts to compare.
 	maps.DeleteFunc(cache.byRulesHash, func(rulesHash string, cached Published) bool {
 		stored, isStored := latest[rulesHash]
 		return isStored && stored.TextsHash != cached.TextsHash
@@ -436,7 +480,7 @@ func (m *Machines) List(ctx context.Context) ([]Listed, error) {
 	return list, nil
 }
 
-// Versions returns the stored versions of a procedure in ascending order.
+// Versions returns the stored version numbers of the named procedure, in ascending order.
 func (m *Machines) Versions(ctx context.Context, name string) ([]int, error) {
 	all, err := m.definitions(ctx)
 	var numbers []int
@@ -449,7 +493,7 @@ func (m *Machines) Versions(ctx context.Context, name string) ([]int, error) {
 	return slices.Compact(numbers), err
 }
 
-// AllVersions is Versions for every procedure, by name.
+// AllVersions returns the stored version numbers of every procedure, in ascending order, keyed by procedure name.
 func (m *Machines) AllVersions(ctx context.Context) (map[string][]int, error) {
 	all, err := m.definitions(ctx)
 
@@ -464,7 +508,8 @@ func (m *Machines) AllVersions(ctx context.Context) (map[string][]int, error) {
 	return versions, err
 }
 
-// Latest returns the rules hash of each procedure's highest version, by name.
+// Latest returns the hash that identifies the rules of each procedure's highest version, keyed by procedure name. Pass
+// a hash to [Machines.Get] to get the compiled version.
 func (m *Machines) Latest(ctx context.Context) (map[string]string, error) {
 	all, err := m.definitions(ctx)
 
@@ -479,17 +524,18 @@ func (m *Machines) Latest(ctx context.Context) (map[string]string, error) {
 	return rulesHashes, err
 }
 
-// versionOf parses the version of a definition, which was written from a number.
+// versionOf returns the version number of d. It ignores parse errors, because the stored string was formatted from an
+// integer.
 func versionOf(d store.Definition) int {
 	n, _ := strconv.Atoi(d.Version)
 	return n
 }
 
-// Published is a compiled procedure with the definition and warnings of its file.
+// Published is a compiled procedure version, together with its parsed file and the compiler's warnings.
 type Published struct {
 	*procedure.Machine
 	Definition *procedure.Definition
-	// Warnings are the faults of the file that do not prevent publication.
+	// Warnings lists the problems in the file that do not prevent publication.
 	Warnings source.Diagnostics
 }
 
@@ -499,7 +545,8 @@ func (c *cache) find(rulesHash string) Published {
 	return c.byRulesHash[rulesHash]
 }
 
-// compileStored compiles the stored definition all[i], and checks its rules hash.
+// compileStored compiles the stored procedure file all[i]. It returns store.ErrCorrupt if the file does not compile, or
+// if the compiled rules do not match the hash that was stored with the file.
 func compileStored(all []store.Definition, i int) (Published, error) {
 	def := &all[i]
 	corrupt := func(cause error) error {

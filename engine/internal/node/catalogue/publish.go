@@ -15,7 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// LockedError is fault C40: the store has the same procedure and version with another rules hash.
+// LockedError reports an attempt to change the rules of a published procedure version. The store already has this
+// version with different rules, so the changed file needs a new version number. Its diagnostic code is C40.
 type LockedError struct {
 	Procedure string
 	Version   int
@@ -23,7 +24,7 @@ type LockedError struct {
 
 func (e *LockedError) Error() string { return e.Text().EN }
 
-// Text returns the message in both languages.
+// Text returns the error message in Vietnamese and English, preceded by its diagnostic code, C40.
 func (e *LockedError) Text() i18n.Text {
 	diag := procedure.Diagnostic{
 		Code: "C40",
@@ -33,17 +34,24 @@ func (e *LockedError) Text() i18n.Text {
 	return i18n.T("C40 %s", diag.Text())
 }
 
-// Prepare compiles files of procedures and of their children. Calling put then stores
-// them, children first, all or none. Children are looked up among the files, with local,
-// in the store, and with shipped, in that order.
+// Prepare is the first half of publishing procedure files: it compiles them, but stores nothing. It returns the
+// compiled procedures in the same order as the files. The returned put function stores them atomically, together with
+// their children (the procedures of the child cases that they open).
 //
-// A fault of the files is a *source.DuplicateError, a *LockedError, or a *source.Error with the faults of all files
-// after those that the caller passes in. Other errors, such as the store's, are returned as they are.
+// A child's file is searched for in these places, in order. Either function may be nil.
+//
+//   - The given files.
+//   - The local function, which typically searches the folders of those files.
+//   - The store.
+//   - The shipped function, which supplies the procedures that come with the application.
+//
+// If the files are invalid, the error is a *source.DuplicateError, a *LockedError or a *source.Error. The
+// knownDiagnostics argument holds problems that the caller has already found. A *source.Error lists those first.
 func (m *Machines) Prepare(
 	ctx context.Context, files []source.File, local, shipped source.Lookup, knownDiagnostics ...source.Diagnostic,
 ) (compiled []Published, put func(context.Context) error, err error) {
-	// Files that this process has published before need not be compiled or stored again. That shortcut returns no
-	// error, so it must not be taken if the caller has faults to report.
+	// Files that this process has already published need not be compiled or stored again. This shortcut returns no
+	// error, so skip it if the caller has diagnostics to report.
 	if known := m.alreadyPublished(files); known != nil && len(knownDiagnostics) == 0 {
 		putNothing := func(context.Context) error { return nil }
 		return known, putNothing, nil
@@ -60,7 +68,7 @@ func (m *Machines) Prepare(
 		done:        map[[32]byte]Published{},
 		visiting:    map[string]bool{},
 	}
-	defer pub.workers.Wait() // they read the caller's bytes and call its lookups
+	defer pub.workers.Wait() // the goroutines use the caller's files and lookups
 
 	inFiles, err := pub.lookupIn(files)
 	if err != nil {
@@ -84,8 +92,12 @@ func (m *Machines) Prepare(
 	return compiled, put, nil
 }
 
-// Check compiles the file of a procedure without storing it. Children are looked up in the
-// store, then with shipped. The machine is nil if the file has errors.
+// Check compiles a procedure file in order to lint it, and stores nothing. The procedures of its child cases are looked
+// up in the store first. The shipped argument is the fallback, and supplies the procedures that come with the
+// application.
+//
+// Problems in the file are returned in the result's Warnings, not as an error. If the file does not compile, the
+// result's Machine is nil.
 func (m *Machines) Check(ctx context.Context, f source.File, shipped source.Lookup) (Published, error) {
 	all, err := m.definitions(ctx)
 	if err != nil {
@@ -95,7 +107,7 @@ func (m *Machines) Check(ctx context.Context, f source.File, shipped source.Look
 	return Published{Machine: machine, Definition: def, Warnings: diags}, nil
 }
 
-// Declares returns the procedure and version that a file declares, without compiling it.
+// Declares returns the procedure name and version number that a procedure file declares, without compiling the file.
 func (m *Machines) Declares(f source.File) (name string, version int) {
 	if published := m.alreadyPublished([]source.File{f}); published != nil {
 		return published[0].Name, published[0].Version
@@ -104,8 +116,8 @@ func (m *Machines) Declares(f source.File) (name string, version int) {
 	return heading.Name, heading.Version
 }
 
-// alreadyPublished returns the procedures of files if this process has published all of
-// them, else nil.
+// alreadyPublished returns the cached compiled procedure for each file, so that publishing the same files again can be
+// skipped. It returns nil unless this process has published every one of the files and still has it cached.
 func (m *Machines) alreadyPublished(files []source.File) []Published {
 	cache := m.cache.Load()
 	cache.mu.RLock()
@@ -121,16 +133,20 @@ func (m *Machines) alreadyPublished(files []source.File) []Published {
 	return found
 }
 
-// maxKeptCompiled is the largest publication that stays compiled. A larger one is a catalogue, of which few procedures
-// will have a case soon.
+// maxKeptCompiled is the largest number of procedures published together that are kept in the cache in compiled form. A
+// larger batch is probably a whole catalogue, in which few procedures will have a case soon.
 const maxKeptCompiled = 100
 
-// put stores a publication, and adds it to the cache under which it was prepared. It fails if someone has meanwhile
-// given one of its versions other rules.
+// put stores the procedures that [Machines.Prepare] has compiled, and caches them. Of a batch larger than
+// maxKeptCompiled it caches only the summaries, because few of those procedures will be used soon. It returns a
+// *LockedError if someone has meanwhile published one of the same versions with different rules.
+//
+// The cache argument must be the cache that was current when Prepare began. If the database has been restored since,
+// the results then go into the discarded cache, and not into the new one.
 func (m *Machines) put(ctx context.Context, pub *publication, cache *cache) error {
 	err := m.store.PutDefinitions(ctx, pub.pending)
 	if errors.Is(err, store.ErrConflict) {
-		// The store does not say which version was taken, so find out.
+		// The store does not say which version conflicts, so find out.
 		all, listErr := m.definitions(ctx)
 		return cmp.Or(listErr, checkLocked(all, pub.pending), err)
 	}
@@ -143,7 +159,7 @@ func (m *Machines) put(ctx context.Context, pub *publication, cache *cache) erro
 	for fileHash, published := range pub.done {
 		cache.summaries[Version{Name: published.Name, Number: published.Version}] = source.Summarise(published.Machine)
 		if len(pub.done) > maxKeptCompiled {
-			delete(cache.byRulesHash, published.RulesHash) // it may have earlier texts
+			delete(cache.byRulesHash, published.RulesHash) // the cached copy may have older wording
 			continue
 		}
 		cache.byFileHash[fileHash] = published
@@ -152,7 +168,9 @@ func (m *Machines) put(ctx context.Context, pub *publication, cache *cache) erro
 	return nil
 }
 
-// checkLocked returns a *LockedError for the first definition of put that contradicts one of all.
+// checkLocked enforces that the rules of a published procedure version never change. The all slice holds the stored
+// definitions, and the put slice holds the new definitions. It returns a *LockedError if a new definition gives
+// different rules for a stored version.
 func checkLocked(all, put []store.Definition) error {
 	for _, def := range put {
 		if slices.ContainsFunc(all, def.Contradicts) {
@@ -162,24 +180,26 @@ func checkLocked(all, put []store.Definition) error {
 	return nil
 }
 
-// publication is the state of one call of Prepare.
+// publication holds the working state of one call to [Machines.Prepare], which compiles a batch of procedure files and
+// collects the definitions to store.
 type publication struct {
 	existing    []store.Definition
-	parsed      sync.Map // func() *source.Parsed, by text
+	parsed      sync.Map // file content → func() *source.Parsed
 	lookup      source.Lookup
-	compiling   map[[32]byte]func() Published // by file hash
-	done        map[[32]byte]Published        // by file hash
-	pending     []store.Definition            // to be stored, children first
-	visiting    map[string]bool               // the ancestors of the procedure being visited
+	compiling   map[[32]byte]func() Published // by file hash; each function waits for its result
+	done        map[[32]byte]Published        // the files already added to pending, by file hash
+	pending     []store.Definition            // the definitions to store, children before parents
+	visiting    map[string]bool               // names of the procedures being visited, to detect cycles
 	diagnostics source.Diagnostics
-	workers     sync.WaitGroup // parse and compile ahead
+	workers     sync.WaitGroup // the goroutines that parse and compile files
 }
 
-// lookupIn returns a lookup for the highest version of each procedure among files. It returns a *source.DuplicateError
-// if two files declare the same version.
+// lookupIn returns a function that finds a procedure's file by name among the files being published. If several files
+// declare the same procedure, the function picks the highest version. lookupIn returns a *source.DuplicateError if two
+// files declare the same version of a procedure.
 func (p *publication) lookupIn(files []source.File) (source.Lookup, error) {
 	for _, file := range files {
-		p.workers.Go(func() { p.parse(file.Text) }) // fills the cache in parallel
+		p.workers.Go(func() { p.parse(file.Text) }) // fill the parse cache in parallel
 	}
 
 	type candidate struct {
@@ -191,7 +211,7 @@ func (p *publication) lookupIn(files []source.File) (source.Lookup, error) {
 	for _, file := range files {
 		def := p.parse(file.Text).Definition
 		if def.Name == "" {
-			continue // the file cannot be parsed or names no procedure, which compiling it reports
+			continue // an invalid file, which is reported when it is compiled
 		}
 
 		version := Version{Name: def.Name, Number: def.Version}
@@ -201,7 +221,7 @@ func (p *publication) lookupIn(files []source.File) (source.Lookup, error) {
 		}
 		declaredIn[version] = file.Name
 
-		// A parent names its child without a version, and is compiled against the highest.
+		// A parent procedure names its child without a version, and is compiled against the child's highest version.
 		if best, ok := highest[def.Name]; !ok || best.version < def.Version {
 			highest[def.Name] = candidate{version: def.Version, text: file.Text}
 		}
@@ -215,7 +235,8 @@ func (p *publication) lookupIn(files []source.File) (source.Lookup, error) {
 	}, nil
 }
 
-// startCompiling compiles files in parallel.
+// startCompiling compiles each file in its own goroutine, and returns without waiting. To wait for a file's result,
+// call the function that p.compiling holds under the file's SHA-256 hash.
 func (p *publication) startCompiling(files []source.File) {
 	p.compiling = make(map[[32]byte]func() Published, len(files))
 	for _, f := range files {
@@ -225,13 +246,19 @@ func (p *publication) startCompiling(files []source.File) {
 	}
 }
 
-// parse parses each text once, however many files refer to it.
+// parse parses the content of a procedure file. It caches the result, so a child procedure that several parents share
+// is parsed only once. It is safe for concurrent use.
 func (p *publication) parse(text []byte) *source.Parsed {
 	read := sync.OnceValue(func() *source.Parsed { return source.Read(text) })
 	shared, _ := p.parsed.LoadOrStore(string(text), read)
 	return shared.(func() *source.Parsed)()
 }
 
+// compile compiles one procedure file. If the file is invalid, the result has a nil Machine, and its Warnings hold the
+// errors.
+//
+// A version that is already published must keep working. If such a file fails to compile, compile tries again and also
+// accepts syntax from older releases.
 func (p *publication) compile(file source.File) Published {
 	findChild := func(name string) *source.Parsed {
 		text, err := p.lookup(name)
@@ -248,8 +275,8 @@ func (p *publication) compile(file source.File) Published {
 	return Published{Machine: machine, Definition: def, Warnings: diags}
 }
 
-// isStored reports whether the version that a file declares is published already. visit checks that its rules are
-// the same.
+// isStored reports whether the store already has the procedure version that the file declares. It compares only the
+// name and the version number, not the rules.
 func (p *publication) isStored(file source.File) bool {
 	declared := p.parse(file.Text).Definition
 	return slices.ContainsFunc(p.existing, func(def store.Definition) bool {
@@ -257,16 +284,19 @@ func (p *publication) isStored(file source.File) bool {
 	})
 }
 
-// visit adds a compiled file to p.pending, once, after the files of its children. It returns a *LockedError if the file
-// contradicts a stored definition. A file that does not compile is no error here. Its faults go to p.faults, so that
-// those of all files are reported together.
+// visit compiles a procedure file and adds it to p.pending, the list of definitions to store. The files of its child
+// procedures are added first, and no file is added twice. It returns a *LockedError if the file changes the rules of a
+// published version.
+//
+// If the file does not compile, visit adds the problems to p.diagnostics and returns the zero Published with a nil
+// error. The problems of all files can then be reported together.
 func (p *publication) visit(file source.File) (Published, error) {
 	fileHash := sha256.Sum256(file.Text)
-	if published, ok := p.done[fileHash]; ok { // a child may have several parents, or be among the caller's files too
+	if published, ok := p.done[fileHash]; ok { // a child may have several parents, or also be one of the caller's files
 		return published, nil
 	}
 
-	// Only the caller's own files are compiled ahead, and not the children that a lookup has found.
+	// startCompiling covers only the caller's own files. A child that a lookup has found is compiled here.
 	var published Published
 	if awaitCompiled := p.compiling[fileHash]; awaitCompiled != nil {
 		published = awaitCompiled()
@@ -297,14 +327,15 @@ func (p *publication) visit(file source.File) (Published, error) {
 	return published, nil
 }
 
-// visitChildren visits the files of a procedure's children.
+// visitChildren finds the file of each procedure that parent opens as a child case, and queues that file for storing by
+// calling p.visit.
 func (p *publication) visitChildren(parent *procedure.Machine) error {
 	p.visiting[parent.Name] = true
 	defer delete(p.visiting, parent.Name)
 
 	for _, child := range childProcedures(parent) {
 		if p.visiting[child] {
-			continue // following a cycle would never end
+			continue // a cycle, which would recurse forever
 		}
 		text, err := p.lookup(child)
 		if err != nil {
@@ -317,8 +348,8 @@ func (p *publication) visitChildren(parent *procedure.Machine) error {
 	return nil
 }
 
-// childProcedures returns the distinct procedures of a machine's children, in the order of its states. It leaves out
-// opinions, which have no file.
+// childProcedures returns the names of the procedures that m opens as child cases, without duplicates and in the order
+// of m's states. It omits requests to other offices, because their procedures are generated and have no file.
 func childProcedures(m *procedure.Machine) []string {
 	var names []string
 	for _, state := range m.States {
@@ -332,8 +363,9 @@ func childProcedures(m *procedure.Machine) []string {
 	return names
 }
 
-// latestIn returns a lookup for the highest version of each procedure among definitions,
-// with its latest texts.
+// latestIn returns a function that looks up a procedure by name in the given definitions, and returns the file of its
+// highest version. If that version was republished with new wording, the last definition wins. For an unknown name, the
+// function returns nil and no error.
 func latestIn(all []store.Definition) source.Lookup {
 	return func(name string) ([]byte, error) {
 		var text []byte
@@ -350,7 +382,8 @@ func latestIn(all []store.Definition) source.Lookup {
 
 var errNoProcedure = errors.New("no such procedure")
 
-// firstOf returns a lookup that tries lookups in turn. It skips those that are nil, that fail or that find nothing.
+// firstOf combines several ways to find a procedure's file by name. The returned function tries the lookups in order,
+// and returns the first file found, or errNoProcedure. A lookup that is nil or returns an error is skipped.
 func firstOf(lookups ...source.Lookup) source.Lookup {
 	return func(name string) ([]byte, error) {
 		for _, lookup := range lookups {

@@ -10,35 +10,42 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// VersionAt returns the version of a procedure for an application that a district received at an instant, or nil
-// if there is none. It is the version that was in force then, even if it has been superseded or abolished since.
-// If that version was withdrawn or rolled back, or the district ran none, it is the next usable one. If the version
-// found applies only from a later date, another usable one that already applies is preferred, an earlier one first.
+// VersionAt chooses the version of the named procedure under which a district handles an application. The state
+// argument is the district's configuration, and the receipt argument is when the application was received. The result
+// is the version that the district ran at that time, even if it has since been replaced or abolished, with two
+// exceptions:
+//
+//   - The district ran no version then, or later withdrew or rolled back that version as faulty. VersionAt takes the
+//     next version that the district adopted and that is not faulty. It returns nil if there is none.
+//   - The chosen version has a legal start date, and the application came before that date. VersionAt then takes
+//     another of the district's versions that is not faulty and already applied, if there is one. It tries older
+//     versions before newer ones.
 func (m *Machines) VersionAt(
 	ctx context.Context, state *configlog.State, name string, receipt time.Time,
 ) (*procedure.Machine, error) {
-	history := state.Timeline.Versions(name) // 0 stands for a time in which the district ran none
-	// A version that was withdrawn or rolled back is taken to be faulty, so no further case is to get it.
+	history := state.Timeline.Versions(name) // 0 marks a period in which the district ran no version
+	// A version that was withdrawn or rolled back is considered faulty, so no new case may get it.
 	isUnusable := func(version int) bool {
 		return version == 0 || wasRolledBack(history, version) || state.IsFaulty(name, version)
 	}
 
-	// Start at the version that was in force at the receipt, or at the first if the receipt is older.
+	// Start at the version that was in force at the time of receipt, or at the first version if the application is
+	// older.
 	start := max(0, len(state.Timeline.VersionsBefore(name, state.CaughtUpWith(receipt)))-1)
 	for start < len(history) && isUnusable(history[start]) {
 		start++
 	}
-	if start == len(history) { // the district has run no usable version at the receipt or since
+	if start == len(history) { // no usable version at the time of receipt or since
 		return nil, nil
 	}
 
-	// Try that version, then the earlier ones from the latest back, and then the later ones. If it did not apply yet
-	// on the date of the receipt, the version that it replaced is the likeliest to have applied.
+	// Try that version, then the earlier versions from newest to oldest, and then the later versions. If that version
+	// did not yet legally apply on the date of receipt, its predecessor is the most likely to have applied.
 	candidates := slices.Clone(history)
 	slices.Reverse(candidates[:start+1])
 	candidates = slices.DeleteFunc(candidates, isUnusable)
 
-	var fallback *procedure.Machine // the first candidate, in case none applies on the date of the receipt
+	var fallback *procedure.Machine // the first candidate, used if no candidate applied on the date of receipt
 	for _, version := range candidates {
 		published, err := m.Find(ctx, name, version)
 		if err != nil {
@@ -52,8 +59,11 @@ func (m *Machines) VersionAt(
 	return fallback, nil
 }
 
-// wasRolledBack reports whether a district last left a version for an earlier one, which marks it as faulty. A district
-// that drops a procedure finds no fault with it. history has the versions that the district has run, including version.
+// wasRolledBack reports whether a district replaced the given procedure version with a lower one, the last time that it
+// ran that version. For example, the history [1 2 1] means that version 2 was rolled back.
+//
+// The history slice lists the versions that the district has run, oldest first, and must contain version. A 0 means
+// that the district stopped running the procedure, which is not a rollback.
 func wasRolledBack(history []int, version int) bool {
 	last := len(history) - 1
 	for history[last] != version {

@@ -8,17 +8,21 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The procedure of a request is never stored. It is derived from the file of its parent, so it is wherever the parent
-// is, and no list of stored procedures offers it for adoption. No stored row has its rules hash either. It is found by
-// its name, PARENT--NAME, and its number, which is that of the parent's version. A request's opening records both.
+// A request is a child case that asks another office for work. Its procedure is never stored, but is generated from the
+// parent procedure's file. It is therefore available wherever the parent is, and no district can adopt it separately.
+//
+// Because no stored definition has a request's rules hash, its procedure is looked up by name and version instead. The
+// name has the form PARENT--NAME, and the version is the parent's. The entry that opens a request records both.
 
-// isRequest reports whether a version is that of a request's procedure.
+// isRequest reports whether v names the generated procedure of a request (a child case that asks another office for
+// work). Such names have the form "permit--fire_police".
 func (v Version) isRequest() bool {
 	_, child := procedure.SplitRequest(v.Name)
 	return child != ""
 }
 
-// requestProcedure returns the derived procedure of a child, or store.ErrNotFound.
+// requestProcedure returns the generated procedure for one of p's requests. A request is a child case that asks another
+// office for work. It returns store.ErrNotFound if p has no request with the given name.
 func (p Published) requestProcedure(child string) (Published, error) {
 	derived := p.Machine.Request(child)
 	if derived == nil {
@@ -28,8 +32,11 @@ func (p Published) requestProcedure(child string) (Published, error) {
 	return Published{Machine: derived, Definition: p.Definition.Request(child)}, nil
 }
 
-// latestRequest returns the procedure of a request with its latest texts. It returns store.ErrNotFound unless the
-// stored parent yields the rules to which the request is pinned.
+// latestRequest returns the procedure of a request (a child case that asks another office for work), with its latest
+// display texts. Such a procedure is not stored, so it is generated from the parent's procedure.
+//
+// The rulesHash argument identifies the rules that the caller expects. If the generated procedure has other rules, the
+// error is store.ErrNotFound.
 func (m *Machines) latestRequest(ctx context.Context, version Version, rulesHash string) (*procedure.Machine, error) {
 	parentName, child := procedure.SplitRequest(version.Name)
 	parent, err := m.Find(ctx, parentName, version.Number)
@@ -44,14 +51,20 @@ func (m *Machines) latestRequest(ctx context.Context, version Version, rulesHash
 	return derived, nil
 }
 
-// requestWithTexts is [Machines.WithTexts] for the procedure of a request.
+// requestWithTexts returns the procedure of a request (a child case that asks another office for work). Such a
+// procedure is generated from the parent's procedure.
+//
+// A version can be republished with new wording, but an old case keeps its original titles. The textsHash argument
+// selects the wording, and the rulesHash argument identifies the expected rules. If the store lacks that wording, the
+// latest wording is used.
 func (m *Machines) requestWithTexts(
 	ctx context.Context, version Version, rulesHash, textsHash string,
 ) (Published, error) {
-	// Even the latest texts are cached here, because a definition is derived anew whenever it is asked for.
+	// Unlike WithTexts, cache even the latest wording, because a request's definition is generated again on every call
+	// to Find.
 	return m.cacheByTexts(rulesHash, textsHash, func() (Published, error) {
-		// latestRequest is called for its check of the rules hash, which Find does not make. Its result lacks the
-		// definition, which Find supplies.
+		// Call latestRequest only to check the rules hash, which Find does not do. Find is still needed, because
+		// latestRequest does not return the definition.
 		if _, err := m.latestRequest(ctx, version, rulesHash); err != nil {
 			return Published{}, err
 		}
@@ -71,11 +84,16 @@ func (m *Machines) requestWithTexts(
 	})
 }
 
-// deriveWithTexts returns the procedure of a request with a texts hash, if one of its parent's stored definitions
-// yields that. Otherwise it returns latest.
+// deriveWithTexts returns the procedure of a request (a child case that asks another office for work) with an earlier
+// wording of its display texts. The latest argument is that procedure with its current wording. The textsHash argument
+// identifies the wording that is wanted.
+//
+// A request's procedure is generated from its parent's, so deriveWithTexts tries each stored wording of the parent in
+// turn. If none matches, it returns the current wording.
 func deriveWithTexts(all []store.Definition, latest Published, textsHash string) (Published, error) {
 	parentName, child := procedure.SplitRequest(latest.Name)
-	// A version is stored once for each set of its texts. A request's texts hash is known only after compiling.
+	// A version is stored once for each wording. Compile each of them, because a request's texts hash is known only
+	// after compiling.
 	for i, def := range all {
 		if def.Procedure != parentName || versionOf(def) != latest.Version {
 			continue
@@ -93,5 +111,5 @@ func deriveWithTexts(all []store.Definition, latest Published, textsHash string)
 			return request, nil
 		}
 	}
-	return latest, nil // the texts may have been left in another database; see [Machines.WithTexts]
+	return latest, nil // the wording may have stayed in another database; see [Machines.WithTexts]
 }

@@ -8,21 +8,26 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ToTransfer returns those definitions in all that another store needs in order to run the versions in isNeeded: their
-// own, and those of every version of their children that was stored before them. It adds those children to isNeeded.
-// existing are the definitions of the other store. Rules that are among them, with whatever texts, are left out.
+// ToTransfer selects the procedure definitions to copy when districts are copied to another store. The all slice holds
+// this store's definitions, in order of publication. The existing slice holds the destination's definitions. The
+// isNeeded set holds the versions that the districts use.
 //
-// It returns a *LockedError if a definition contradicts one that exists, or would compile differently there.
+// The result has the needed versions and their child procedures, which are also added to isNeeded. A definition is
+// omitted if the destination already has its rules, even with different wording.
+//
+// It returns a *LockedError if a definition conflicts with a version in the destination, or would compile to different
+// rules there.
 func (m *Machines) ToTransfer(
 	ctx context.Context, all, existing []store.Definition, isNeeded map[Version]bool,
 ) (wanted []store.Definition, err error) {
-	// Children are published before their parents, so a backward pass reaches each child after it is marked.
+	// Children are published before their parents, so a backward pass reaches each child after its parent has added it
+	// to isNeeded.
 	for i, def := range slices.Backward(all) {
 		if !isNeeded[Version{Name: def.Procedure, Number: versionOf(def)}] {
 			continue
 		}
-		// The other store can run these rules already, so it needs no children for them either. Other texts do no
-		// harm: see [Machines.WithTexts].
+		// The destination can already run these rules, so it does not need their children either. Different wording
+		// does no harm; see [Machines.WithTexts].
 		hasSameRules := func(other store.Definition) bool { return other.RulesHash == def.RulesHash }
 		if slices.ContainsFunc(existing, hasSameRules) {
 			continue
@@ -33,7 +38,8 @@ func (m *Machines) ToTransfer(
 		if err != nil {
 			return nil, err
 		}
-		// The definition is compiled against the highest version of each child before it, which is among those marked.
+		// A definition is compiled against the highest version of each child that was published before it. Marking all
+		// earlier versions includes that version.
 		markChildren(isNeeded, machine, all[:i])
 	}
 	slices.Reverse(wanted)
@@ -41,7 +47,7 @@ func (m *Machines) ToTransfer(
 	if err := checkLocked(existing, wanted); err != nil {
 		return nil, err
 	}
-	// An empty store has no other version of a child against which a definition could compile.
+	// An empty destination has no other version of a child that could change how a definition compiles.
 	if len(existing) == 0 {
 		return wanted, nil
 	}
@@ -51,7 +57,11 @@ func (m *Machines) ToTransfer(
 	return wanted, nil
 }
 
-// markChildren adds to isNeeded every version of a machine's children that is among the earlier definitions.
+// markChildren finds the procedures that machine opens as child cases, and adds them to the isNeeded set. They are then
+// copied to another store along with their parent.
+//
+// The earlier argument holds the definitions that were published before the parent. Every version of a child among
+// those definitions is added.
 func markChildren(isNeeded map[Version]bool, machine *procedure.Machine, earlier []store.Definition) {
 	for _, child := range childProcedures(machine) {
 		for _, def := range earlier {
@@ -62,8 +72,11 @@ func markChildren(isNeeded map[Version]bool, machine *procedure.Machine, earlier
 	}
 }
 
-// checkSameRules returns a *LockedError for the first of added that no longer compiles to its rules hash when it is
-// stored after existing. Its children may be other versions there.
+// checkSameRules checks that copying procedures to another store does not change their rules. The rules can change if
+// the destination has a different version of a child procedure.
+//
+// The existing slice holds the destination's definitions, and the added slice holds the definitions to copy. It returns
+// a *LockedError for the first added definition that would not compile to the same rules.
 func checkSameRules(existing, added []store.Definition) error {
 	together := slices.Concat(existing, added)
 	for i, def := range added {

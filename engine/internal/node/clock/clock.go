@@ -1,10 +1,11 @@
-// Package clock tells a node the time, and whether to trust it.
+// Package clock provides the current time to a node (one running engine instance), and detects when the system clock is
+// wrong. Commands, queries and background work read the time through a [Clock].
 //
-// All nodes of a store use the store's clock, and a node whose own clock differs too much decides nothing: see
-// [SkewError]. If the time jumps, or is implausible at a start, the node rejects commands and pauses timers until the
-// clock is corrected or confirmed: see [UntrustedClockError].
+// If the store is a database server, all nodes use the server's time. A node whose own clock differs too much from the
+// server's refuses to work; see [SkewError]. If the time jumps, or is implausible at startup, the node rejects commands
+// and pauses timers until the clock is corrected or confirmed; see [UntrustedClockError].
 //
-// The package fires no timer; that is package scheduler. Working time and due dates are in package calendar.
+// Timers are fired by package scheduler. Working time and due dates are computed by package calendar.
 package clock
 
 import (
@@ -18,28 +19,31 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Config says what a [Clock] works with.
+// Config holds the dependencies and settings of a [Clock].
 type Config struct {
-	// Store keeps the last trusted instant, and may have a clock of its own.
+	// Store saves the last time at which the clock was trusted. It may also have its own clock.
 	Store store.Store
-	// Districts tells when the store was last written to, and the local time for messages.
+	// Districts provides the time of the last write to the store, and the time zone for error messages.
 	Districts *directory.Districts
-	// ConfigLogs provides the calendar in which downtime is counted.
+	// ConfigLogs provides the calendar with which downtime is counted in working days.
 	ConfigLogs *directory.ConfigLogs
-	// Log is told when the clock stops being trusted, and when it is trusted again.
+	// Log receives a message when the clock stops being trusted, and when it is trusted again.
 	Log *slog.Logger
-	// LocalNow is this machine's clock.
+	// LocalNow reads this machine's clock.
 	LocalNow func() time.Time
-	// Skew is how far the store's clock may differ from LocalNow. If it is negative, the store's clock is ignored.
+	// Skew is the largest allowed difference between the database server's clock and LocalNow. If Skew is negative,
+	// LocalNow is used without any checks.
 	Skew time.Duration
-	// Virtual is set if the store has a virtual clock, which never moves by itself.
+	// Virtual means that the store has a simulated clock, which moves only when it is explicitly advanced.
 	Virtual bool
-	// WhenTrusted, if not nil, is called before [Clock.Now] returns a reading of a real clock, and can make it fail. It
-	// finishes the work that had to wait while the clock was in doubt, and must be cheap when there is none.
+	// WhenTrusted, if not nil, finishes work that was postponed while the clock was untrusted. Unless the clock is
+	// virtual, [Clock.Now] calls it on every successful reading, and returns its error. It must be cheap when there is
+	// no such work.
 	WhenTrusted func(context.Context) error
 }
 
-// Clock is the time of one node. It is safe for concurrent use.
+// Clock provides the current time to one node (engine instance). It returns an error instead of a time if the system
+// clock appears to be wrong. It is safe for concurrent use.
 type Clock struct {
 	store       store.Store
 	districts   *directory.Districts
@@ -54,7 +58,7 @@ type Clock struct {
 	trust  trust
 }
 
-// New returns a clock. It decides whether to trust the time when it is first read.
+// New returns a Clock. It does not access the store: the time is first checked for plausibility when it is first read.
 func New(config Config) *Clock {
 	return &Clock{
 		store:       config.Store,
@@ -69,8 +73,11 @@ func New(config Config) *Clock {
 	}
 }
 
-// Of returns a new clock for another store, with the same settings except Config.WhenTrusted. It shares no cache with
-// c, and reads nothing but s.
+// Of returns a new Clock with the same settings that reads from a different store. It is needed just after the database
+// server has been restarted or replaced. The usual store is blocked until the engine has checked for lost data, and
+// that check uses a temporary store.
+//
+// The new Clock shares no caches with c, and has no Config.WhenTrusted callback.
 func (c *Clock) Of(s store.Store) *Clock {
 	configLogs := directory.NewConfigLogs(s, directory.CacheTTL(s))
 	return New(Config{
@@ -84,11 +91,11 @@ func (c *Clock) Of(s store.Store) *Clock {
 	})
 }
 
-// IsVirtual reports whether the clock moves only when it is advanced.
+// IsVirtual reports whether the clock is simulated, and so moves only when it is explicitly advanced.
 func (c *Clock) IsVirtual() bool { return c.virtual }
 
-// Parallelism returns how many pieces of work may run at a time: limit, or 1 on a virtual clock, so that a scenario
-// writes the same log every time.
+// Parallelism returns how many tasks the caller may run concurrently. With a real clock, that is the given limit. With
+// a virtual (simulated) clock it is 1, so that a test or simulation writes its entries in the same order on every run.
 func (c *Clock) Parallelism(limit int) int {
 	if c.virtual {
 		return 1
@@ -96,10 +103,11 @@ func (c *Clock) Parallelism(limit int) int {
 	return limit
 }
 
-// Now returns the instant at which a command would be decided, in UTC and truncated to microseconds.
-// It returns an *UntrustedClockError if the clock is not trusted.
+// Now returns the current time for timestamping a command, in UTC and truncated to microseconds. It returns an
+// *UntrustedClockError if the clock has jumped or is implausible. It returns a *SkewError if the local clock is too far
+// from the database server's.
 func (c *Clock) Now(ctx context.Context) (time.Time, error) {
-	// A virtual clock is kept in the store and is moved on purpose, so a jump is no reason to doubt it.
+	// A virtual clock is kept in the store and jumps on purpose, so it is never checked.
 	if c.virtual {
 		now, _, err := c.store.Now(ctx)
 		if err != nil {
@@ -113,13 +121,13 @@ func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 		return time.Time{}, err
 	}
 
-	if c.isDoubted() { // with a negative Config.Skew, the local clock is followed even if it jumps
+	if c.isDoubted() { // false if Config.Skew is negative
 		if err := c.checkTrust(ctx, now); err != nil {
 			return time.Time{}, err
 		}
 	}
-	// Work that had to wait for a trusted clock, such as the epochs of a restore, is done before anything is decided.
-	// A clock from [Clock.Of] has no such function.
+	// Finish any work that was waiting for a trusted clock, such as recording a restore, before the caller uses the
+	// time. A clock from [Clock.Of] has no such callback.
 	if c.whenTrusted != nil {
 		if err := c.whenTrusted(ctx); err != nil {
 			return time.Time{}, err
@@ -128,8 +136,12 @@ func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 	return now, nil
 }
 
-// QueryTime is [Clock.Trusted] for a query, which hides all later entries. The node's clock may be behind that of
-// another node, so it asks the store's, which is behind none. A query thus sees every command acknowledged before it.
+// QueryTime returns the current time for a query. A query ignores journal entries that are dated after its time. If
+// this node's clock were slightly behind, the query could miss a command that another node has just completed. So,
+// unlike [Clock.Now], QueryTime always asks the database server, if there is one.
+//
+// While the system clock is untrusted, for example after a jump, QueryTime returns an estimate based on the last
+// trusted time.
 func (c *Clock) QueryTime(ctx context.Context) (time.Time, error) {
 	now, err := c.Now(ctx)
 	if untrusted, ok := errors.AsType[*UntrustedClockError](err); ok {
@@ -146,7 +158,8 @@ func (c *Clock) QueryTime(ctx context.Context) (time.Time, error) {
 	return calendar.Later(now, calendar.Truncate(storeTime)), err
 }
 
-// Trusted is [Clock.Now] for reading. While the clock is untrusted, it returns the trusted instant.
+// Trusted is like [Clock.Now], but does not fail when the system clock is untrusted, for example after a jump. It then
+// returns an estimate: the last trusted time plus the time that this process has measured since.
 func (c *Clock) Trusted(ctx context.Context) (time.Time, error) {
 	now, err := c.Now(ctx)
 	if untrusted, ok := errors.AsType[*UntrustedClockError](err); ok {

@@ -11,21 +11,24 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A reading of the store's clock is refreshed after refreshAfter, and unusable after expireAfter. refreshAfter is
-// longer than a poll, so that an idle node does not read the clock for each.
+// The time that is read from the database server is cached. The refreshAfter constant is the age at which it is read
+// again. The expireAfter constant is the age up to which the old value may be used, if the new read is slow or fails.
+//
+// Keep refreshAfter longer than the scheduler's polling interval, so that an idle node does not ask for the time on
+// every poll.
 const (
 	refreshAfter = 2 * time.Second
 	expireAfter  = 10 * time.Second
 )
 
-// maxDrift bounds how fast this machine's clock may run: by one part in maxDrift, ten
-// times the drift of the worst real clocks.
+// maxDrift is the assumed bound on how fast this machine's clock can run: it gains at most 1/maxDrift of the elapsed
+// time. That is ten times the drift of the worst real clocks.
 const maxDrift = 1000
 
-// SkewError reports that this machine's clock and the store's are too far apart to decide
-// anything on this machine. It matches store.ErrUnavailable.
+// SkewError reports that this machine's clock is too far from the database server's clock. One of the two must be
+// wrong, so this machine refuses commands. The error matches store.ErrUnavailable.
 type SkewError struct {
-	// By is how far this machine's clock is ahead.
+	// By is how far this machine's clock is ahead. It is negative if the clock is behind.
 	By time.Duration
 }
 
@@ -33,22 +36,24 @@ func (e *SkewError) Error() string {
 	return fmt.Sprintf("this machine's clock is %s ahead of the store's", e.By.Round(time.Millisecond))
 }
 
-// Is matches store.ErrUnavailable, because the clocks can be corrected.
+// Is reports whether target is store.ErrUnavailable. The failure is temporary, because the clocks can be corrected.
 func (e *SkewError) Is(target error) bool { return target == store.ErrUnavailable }
 
-// source is the time by which a node decides. If the store has its own clock, the node is never
-// ahead of it: it adds slightly less than the elapsed monotonic time to its last reading. If
-// the local clock disagrees, one of the two is wrong, and the node decides nothing.
+// source provides the current time, from the database server's clock if there is one, and otherwise from the local
+// clock.
+//
+// To avoid a round trip on every call, it caches the server's time and adds the time elapsed since. It adds slightly
+// less than it has measured, so that it never gets ahead of the server.
 type source struct {
 	local   func() time.Time
-	wall    store.WallClock // nil if the local clock decides
+	wall    store.WallClock // nil if only the local clock is used
 	maxSkew time.Duration
 
 	mu   sync.Mutex
 	last atomic.Pointer[reading]
 }
 
-// reading is a time of the store's clock, and when it was received.
+// reading is a time reported by the database server, together with the local time at which the reply arrived.
 type reading struct {
 	storeTime time.Time
 	received  time.Time
@@ -62,8 +67,9 @@ func newSource(st store.Store, local func() time.Time, maxSkew time.Duration) *s
 	return s
 }
 
-// now returns the current instant, in UTC and truncated to microseconds. It returns a *SkewError if the local clock is
-// too far from the store's.
+// now returns the current time, in UTC and truncated to microseconds. If the store has its own clock, the result is
+// extrapolated from a recent reading of that clock. It returns a *SkewError if the local clock differs from the result
+// by more than s.maxSkew.
 func (s *source) now(ctx context.Context) (_ time.Time, err error) {
 	if s.wall == nil {
 		return calendar.Truncate(s.local()), nil
@@ -77,7 +83,7 @@ func (s *source) now(ctx context.Context) (_ time.Time, err error) {
 		}
 	}
 
-	// Count a little less than has elapsed, so that a fast machine does not get ahead of the store.
+	// Add a little less than the elapsed time, so that a machine with a fast clock does not get ahead of the store.
 	elapsed := time.Since(last.received)
 	now := last.storeTime.Add(elapsed - elapsed/maxDrift)
 	if skew := s.local().Sub(now); skew.Abs() > s.maxSkew {
@@ -86,19 +92,21 @@ func (s *source) now(ctx context.Context) (_ time.Time, err error) {
 	return calendar.Truncate(now), nil
 }
 
-// refresh reads the store's clock. Only one caller does so at a time. A caller whose old reading has not expired uses
-// it instead of waiting for another, and also if the read fails. old is nil until the first read has succeeded.
+// refresh reads the database server's clock and caches the result. Only one goroutine reads at a time.
+//
+// The old argument is the caller's cached reading, or nil if there is none yet. If old has not expired, refresh returns
+// it instead of waiting for another goroutine or reporting a failed read.
 func (s *source) refresh(ctx context.Context, old *reading) (*reading, error) {
 	oldIsUsable := old != nil && time.Since(old.received) < expireAfter
 	if !oldIsUsable {
 		s.mu.Lock()
 	} else if !s.mu.TryLock() {
-		return old, nil // another caller is refreshing it
+		return old, nil // another goroutine is refreshing the reading
 	}
 	defer s.mu.Unlock()
 
 	if latest := s.last.Load(); latest != old {
-		return latest, nil // another caller has refreshed it
+		return latest, nil // another goroutine has just refreshed the reading
 	}
 
 	storeTime, err := s.wall.WallTime(ctx)

@@ -18,32 +18,35 @@ import (
 )
 
 const (
-	// MaxJump is how far the clock may step, or be behind at start, and still be trusted.
+	// MaxJump is the limit on how far the system clock may jump, or be behind at startup, and still be trusted.
 	MaxJump = 5 * time.Minute
-	// maxDowntime is how many working days may lie between the last trusted instant and a start.
+	// maxDowntime is the longest plausible downtime, in working days. After a longer gap since the last trusted time, a
+	// starting node suspects that its clock is wrong.
 	maxDowntime = 10
-	// trustInterval is how often a running node records that it trusts its clock.
+	// trustInterval is how often a running node saves the current time as the last trusted time.
 	trustInterval = time.Minute
-	// confirmationInterval is how often a node with an untrusted clock looks for a confirmation.
+	// confirmationInterval is how often a node with an untrusted clock checks the store to see whether someone has
+	// confirmed the time.
 	confirmationInterval = time.Second
 )
 
-// trustItem is the value of the item of [kv.Clock].
+// trustItem is the stored record of the last time at which the system clock was known to be right. A starting node
+// compares its clock with At. The record is kept in [kv.Clock].
 type trustItem struct {
 	At time.Time `json:"at"`
-	// JumpedTo is what the clock showed when a running node stopped trusting it. It keeps a restart,
-	// or another process, from trusting the same clock.
+	// JumpedTo is what the clock showed when a running node saw it jump, or zero. It keeps a restarted node, or another
+	// process, from trusting the same wrong clock.
 	JumpedTo time.Time `json:"jumped_to,omitzero"`
 }
 
-// UntrustedClockError reports that the clock is not trusted, so that nothing may be decided. One machine
-// cannot tell a jump of its clock from downtime, and an entry that is dated in the future can
-// never be undone. It matches store.ErrUnavailable.
+// UntrustedClockError reports that the system clock has jumped or shows an implausible time. One machine cannot tell a
+// jump from downtime, and a journal entry dated in the future could never be undone. Commands are therefore refused
+// until the clock is corrected or confirmed. The error matches store.ErrUnavailable.
 type UntrustedClockError struct {
-	// Seen is what the clock shows. Trusted is the last instant that was trusted, plus the time
-	// that this process has measured since.
+	// Seen is what the clock shows. Trusted is an estimate of the real time: the last trusted time, plus the time that
+	// this process has measured since.
 	Seen, Trusted time.Time
-	// Zone is the local time for messages.
+	// Zone is the time zone in which to show these times.
 	Zone calendar.Zone
 }
 
@@ -52,62 +55,73 @@ func (e *UntrustedClockError) Error() string {
 		e.Seen.Format(time.RFC3339), e.Trusted.Format(time.RFC3339))
 }
 
-// Is matches store.ErrUnavailable, because the clock can be corrected or confirmed.
+// Is reports whether target is store.ErrUnavailable. The failure is temporary, because the clock can be corrected or
+// confirmed.
 func (e *UntrustedClockError) Is(target error) bool { return target == store.ErrUnavailable }
 
-// IsUntrusted reports whether an error is an *UntrustedClockError.
+// IsUntrusted reports whether err is or wraps an *UntrustedClockError.
 func IsUntrusted(err error) bool {
 	_, ok := errors.AsType[*UntrustedClockError](err)
 	return ok
 }
 
-// anchor ties an instant to this machine's measures of elapsed time, which no setting of its
-// clock changes.
+// anchor pairs a trusted time with readings of this machine's monotonic clocks, which are unaffected when someone sets
+// the system clock. It can therefore predict what the system clock should show, which is how jumps are detected.
+//
+// The field named at is the trusted time. The fields set and uptime are readings of two monotonic clocks, taken when
+// the anchor was made.
 type anchor struct {
 	at     time.Time
-	set    time.Time // for its monotonic reading, which may stand still while the machine sleeps
+	set    time.Time // Go's clock, which may stop during sleep; uptime does not
 	uptime time.Duration
 }
 
 func newAnchor(at time.Time) anchor { return anchor{at: at, set: time.Now(), uptime: uptime()} }
 
-// now returns the instant that elapsed time has led to.
+// now estimates the current time without using the system clock. It adds the time elapsed since the anchor was made,
+// including any time that the machine spent asleep, to a.at.
 func (a anchor) now() time.Time {
 	return a.at.Add(max(time.Since(a.set), uptime()-a.uptime)).Truncate(time.Microsecond)
 }
 
-// explains reports whether elapsed time accounts for a reading of the clock, with or without the time for which the
-// machine has slept.
+// explains reports whether a reading of the system clock is within MaxJump of the expected time. A false result means
+// that the clock has jumped.
+//
+// The expected time is a.at plus the time that has elapsed since. The machine may have slept in between, so the elapsed
+// time is measured both with and without sleep. A match with either is enough.
 func (a anchor) explains(seen time.Time) bool {
 	isNear := func(expected time.Time) bool { return seen.Sub(expected).Abs() < MaxJump }
 	withoutSleep := a.at.Add(time.Since(a.set))
 	return isNear(withoutSleep) || isNear(a.now())
 }
 
-// trust is what a node knows about its clock.
+// trust records whether a node currently believes its system clock, and holds the reference time for detecting jumps.
 type trust struct {
 	mu        sync.RWMutex
 	state     trustState
-	anchor    anchor    // the last trusted instant
-	checkedAt time.Time // when an untrusted clock was last checked against the store
+	anchor    anchor    // the last trusted time
+	checkedAt time.Time // when the clock was last compared with the store's last trusted time
 }
 
 type trustState int
 
 const (
 	unjudged         trustState = iota
-	trusting                    // the clock is trusted as long as the anchor explains it
-	untrustedAtStart            // the clock has never been trusted
+	trusting                    // trusted for as long as it agrees with the anchor
+	untrustedAtStart            // implausible at startup, and not trusted since
 	untrustedSinceJump
-	witnessed // the clock agrees with that of another machine, which is proof enough
+	witnessed // trusted without more checks, because it agrees with a database server on another machine
 )
 
-// checkTrust returns nil if a reading of the clock is to be trusted, and an *UntrustedClockError if it is not. Other
-// errors come from reading the store.
+// checkTrust checks that seen, a reading of the system clock, is plausible. It returns an *UntrustedClockError if the
+// clock has jumped or was implausible at startup, and has not been corrected or confirmed since. Other errors come from
+// reading the store.
 func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
 	trust := &c.trust
 
-	// Each reading is checked, so the usual case takes only the read lock.
+	// Every reading is checked, so take only the read lock in the usual case. A witnessed clock agrees with a database
+	// server on another machine, and needs no other check. Any other trusted clock must show the time that its anchor
+	// predicts from the last trusted time.
 	trust.mu.RLock()
 	isTrusted := trust.state == witnessed || (trust.state == trusting && trust.anchor.explains(seen))
 	trust.mu.RUnlock()
@@ -121,33 +135,37 @@ func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
 		return err
 	}
 	if trust.state == untrustedAtStart || trust.state == untrustedSinceJump {
-		zone, _ := c.districts.Zone(ctx, "") // UTC will do for a message
+		zone, _ := c.districts.Zone(ctx, "") // on error, the message can use UTC
 		return &UntrustedClockError{Seen: seen, Trusted: trust.anchor.now(), Zone: zone}
 	}
 	return nil
 }
 
-// judge updates the state of trust for a reading of the clock. The caller holds the lock.
+// judge decides whether to trust the system clock, and records the verdict in c.trust.state. The seen argument is the
+// clock's current reading. An error means only that the store could not be read. The caller must hold c.trust.mu for
+// writing.
 func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 	trust := &c.trust
-	// untrustedAtStart has no case: its anchor is a stored instant that leaves out the downtime, so the store decides.
+	// There is no case for untrustedAtStart, a clock that failed the check at startup. The node does not know how long
+	// it was down, so it cannot predict the time, and must check the store.
 	switch trust.state {
-	case witnessed: // another caller has found that out while this one waited for the lock
+	case witnessed: // set by another goroutine while this one waited for the lock
 		return nil
 	case trusting, untrustedSinceJump:
-		// A clock that has jumped is trusted again as soon as it is set right.
+		// The anchor predicts the time from the last trusted reading. A clock that agrees with the prediction is
+		// trusted, even if it had jumped and has since been corrected.
 		if trust.anchor.explains(seen) {
 			trust.state = trusting
 			return nil
 		}
 		trust.state = untrustedSinceJump
 	case unjudged:
-		// The source has found that the local clock agrees with the store's. If that is another machine's, it is a
-		// witness, and no further evidence is needed.
+		// This is the first check. The local clock is already known to agree with the database server's. If the server
+		// is on another machine, two independent clocks agree, and no more evidence is needed.
 		if c.source.wall != nil {
 			isElsewhere, err := c.source.wall.IsElsewhere(ctx)
-			// A yes can only have come from the store, so it counts even if the call failed after reading it. The error
-			// then fails only this reading.
+			// If the store has reported that the server is elsewhere, believe it even if the call also returned an
+			// error. Only the current reading then fails.
 			if isElsewhere {
 				trust.state = witnessed
 				return err
@@ -158,9 +176,9 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 		}
 	}
 
-	// Every command comes here while the clock is untrusted, so the store is asked for a confirmation only at
-	// intervals. In between, the state stays as it is. An unjudged clock cannot wait, even just after [Clock.Distrust],
-	// because checkTrust would let its reading pass.
+	// Every command gets here while the clock is untrusted, so limit how often the store is checked for an
+	// administrator's confirmation. Never skip the first check, because checkTrust would accept a clock that is still
+	// unjudged.
 	checkedLately := trust.state != unjudged && time.Since(trust.checkedAt) < confirmationInterval
 	if checkedLately {
 		return nil
@@ -168,7 +186,11 @@ func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 	return c.judgeByStore(ctx, seen)
 }
 
-// judgeByStore updates the state of trust from the last trusted instant in the store. The caller holds the lock.
+// judgeByStore decides whether to trust the system clock, by comparing it with the last trusted time in the store. The
+// seen argument is the clock's current reading.
+//
+// It is called at startup, and periodically while the clock is untrusted. It updates c.trust, so the caller must hold
+// c.trust.mu for writing.
 func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 	trust := &c.trust
 	item, lastWritten, err := c.readTrust(ctx)
@@ -177,12 +199,12 @@ func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 	}
 	trust.checkedAt = time.Now()
 
-	// A reading near the last trusted instant is trusted, as when somebody has confirmed the clock, or another node
-	// sees the same and trusts it. The record of a jump is no such evidence: a clock that was set back by ten minutes
-	// soon comes near the At of that record, and is still wrong.
+	// Trust a reading that is close to the last trusted time. That happens when someone has confirmed the clock, or
+	// when another node trusts the same time. This does not apply if a jump is recorded: a clock that was set back by
+	// ten minutes soon reaches the last trusted time again, but is still wrong.
 	isTrusted := item.JumpedTo.IsZero() && seen.Sub(item.At).Abs() < MaxJump
 
-	// A gap may be downtime, unless this process has seen the clock jump.
+	// A larger gap may be downtime, unless this process has seen the clock jump.
 	if !isTrusted && trust.state != untrustedSinceJump {
 		isTrusted, err = c.mayStart(ctx, seen, item, lastWritten)
 		if err != nil {
@@ -190,8 +212,9 @@ func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 		}
 	}
 
-	// A clock that was untrusted before and still is keeps its state and its anchor, from which the trusted instant
-	// goes on running. One that was unjudged takes the stored instant as its anchor.
+	// The anchor is the time from which the node estimates the real time. If the clock fails its first check, start
+	// from the last trusted time in the store. If the clock was already untrusted, keep the anchor, so that the
+	// estimate keeps advancing.
 	switch {
 	case isTrusted:
 		trust.state = trusting
@@ -203,18 +226,21 @@ func (c *Clock) judgeByStore(ctx context.Context, seen time.Time) error {
 	return nil
 }
 
-// readTrust returns the store's last trusted instant, which is zero for an empty store, and the district that was
-// written to last. Entries and records are taken to have been made at trusted instants, so a later one replaces the
-// item.
+// readTrust returns the last time at which the system clock is known to have been right. That is the time saved in the
+// store, or the time of the last write to any district if that is later. Writes count because they are assumed to have
+// been made with a trusted clock.
+//
+// It also returns the most recently written district, whose calendar the caller uses to measure downtime. If the store
+// has no districts, both results are zero.
 func (c *Clock) readTrust(ctx context.Context) (trustItem, store.District, error) {
-	// A host that is down must not keep the clock from being judged, so the districts that answer have to do. If none
-	// answers, the error is not a *directory.MissingError, and is returned.
+	// A database host that is down must not block the check, so use the districts that can be read. If no district can
+	// be read, the error is not a *directory.MissingError, and is returned.
 	districts, err := c.districts.Logs(ctx)
 	missing, err := directory.Missing(err)
 	if err != nil {
 		return trustItem{}, store.District{}, err
 	}
-	if len(districts) == 0 { // a new store has no entry that a wrong clock could contradict
+	if len(districts) == 0 { // a new store has no entries that could contradict the clock
 		return trustItem{}, store.District{}, nil
 	}
 
@@ -223,7 +249,7 @@ func (c *Clock) readTrust(ctx context.Context) (trustItem, store.District, error
 		return trustItem{}, store.District{}, err
 	}
 	var item trustItem
-	if value != nil { // otherwise none is recorded or its host is down, and the last write stands in for it below
+	if value != nil { // if the item is missing or unreachable, the time of the last write is used below
 		if err := json.Unmarshal(value, &item); err != nil {
 			return trustItem{}, store.District{}, fmt.Errorf("%w: the last trusted time: %w", store.ErrCorrupt, err)
 		}
@@ -236,8 +262,10 @@ func (c *Clock) readTrust(ctx context.Context) (trustItem, store.District, error
 	return item, lastWritten, nil
 }
 
-// readTrustBytes returns the stored trustItem, or nil if there is none. If some districts are missing, the item may be
-// on a host that is down. It then waits only briefly, and returns nil without an answer, so that the entries must do.
+// readTrustBytes returns the stored JSON that records when the clock was last trusted, or nil if there is none.
+//
+// Set someAreMissing if some districts could not be read. The record may then be on a database host that is down, so
+// readTrustBytes waits only briefly, and returns nil if the host is unavailable.
 func (c *Clock) readTrustBytes(ctx context.Context, someAreMissing bool) ([]byte, error) {
 	read := func(ctx context.Context, _ []string) ([]byte, error) {
 		return kv.Clock.Bytes(ctx, c.store, kv.WholeStore, "")
@@ -253,16 +281,22 @@ func (c *Clock) readTrustBytes(ctx context.Context, someAreMissing bool) ([]byte
 	return value, err
 }
 
-// mayStart reports whether a process that has no trusted reading of its own may trust the clock. Downtime is counted
-// in the calendar of last, which is the district that was written to last.
+// mayStart reports whether a starting process may trust its system clock. The seen argument is the clock's reading, and
+// the item argument holds the last trusted time from the store. The clock is rejected in these situations:
+//
+//   - It is behind the last trusted time by MaxJump or more.
+//   - A running node saw it jump forwards, and it has not been set back.
+//   - It is more than maxDowntime working days ahead of the last trusted time, or the calendar cannot count those days.
+//
+// The argument named last is the most recently written district. Its calendar defines the working days.
 func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, last store.District) (bool, error) {
 	if item.At.IsZero() {
 		return true, nil // an empty store has nothing to compare with
 	}
 
-	// Downtime cannot explain a clock that is behind. It could explain one that is ahead, but not if a running node saw
-	// it jump there and it has not been set back since: a restart must not pass that jump off as downtime. The test
-	// leaves out a jump backwards, because the corrected clock is past its JumpedTo too.
+	// Downtime can explain a clock that is ahead, but not one that is behind. A restart must not disguise a jump as
+	// downtime, so also reject a clock that is at or past JumpedTo, where a running node saw it jump. Do that only for
+	// a jump forwards, because after a jump backwards even the correct time is past JumpedTo.
 	gap := seen.Sub(item.At)
 	isBehind := gap <= -MaxJump
 	stillShowsJump := item.JumpedTo.After(item.At) && !seen.Before(item.JumpedTo)
@@ -270,7 +304,7 @@ func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, la
 		return false, nil
 	}
 	if gap <= maxDowntime*24*time.Hour {
-		return true, nil // that cannot be too many working days, whatever the calendar
+		return true, nil // too short to be too many working days in any calendar
 	}
 
 	reg, err := c.configLogs.Refresh(ctx, last.Name)
@@ -279,7 +313,7 @@ func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, la
 	}
 	days, err := reg.LatestCalendar().OpenDays(item.At, seen)
 	if err != nil {
-		return false, nil // the calendar does not cover the gap, so it cannot vouch for the clock
+		return false, nil // the calendar does not cover the gap, so the downtime cannot be checked
 	}
 	return days <= maxDowntime, nil
 }
@@ -288,8 +322,10 @@ func (c *Clock) writeTrust(ctx context.Context, item trustItem) error {
 	return kv.Clock.Put(ctx, c.store, kv.WholeStore, "", item)
 }
 
-// Trust makes the clock trusted again, here and in the nodes of the store whose clocks agree with it, because somebody
-// has confirmed that the clock was right when it showed seen.
+// Trust records someone's confirmation that the system clock is right. It is needed when a correct clock has been
+// rejected, for example after a long downtime. The seen argument is the reading that was confirmed.
+//
+// The confirmation is saved in the store, so other nodes also accept commands again if their clocks agree.
 func (c *Clock) Trust(ctx context.Context, seen time.Time) error {
 	if err := c.writeTrust(ctx, trustItem{At: seen}); err != nil {
 		return err
@@ -302,18 +338,21 @@ func (c *Clock) Trust(ctx context.Context, seen time.Time) error {
 	return nil
 }
 
-// Distrust makes the next reading be judged like the first one after a start.
+// Distrust makes the next reading of the clock go through the same plausibility check as at startup. It is called after
+// a backup has been restored into the store.
 func (c *Clock) Distrust() {
 	c.trust.mu.Lock()
 	defer c.trust.mu.Unlock()
 	c.trust.state = unjudged
 }
 
-// Watch records the trusted instant each minute, logs an untrusted clock, and records a jump that this process has
-// seen, until ctx ends. It looks at the clock once in every poll. It returns at once if the clock is virtual or
-// Config.Skew is negative, because such a clock is never doubted.
+// Watch checks the system clock once per poll interval, until ctx is done. While the clock is trusted, Watch saves the
+// current time every minute, for comparison at the next startup. If the clock becomes untrusted, Watch logs an error,
+// and saves any jump so that a restart cannot hide it.
+//
+// Watch returns immediately if the clock is virtual or Config.Skew is negative, because such a clock is never checked.
 func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
-	var recordedAt time.Time // when the trusted instant was last recorded; zero if that is due at once
+	var recordedAt time.Time // when the trusted time was last saved; zero forces a save
 	var loggedAt time.Time   // when the untrusted clock was last logged; zero while the clock is trusted
 
 	for c.isDoubted() && ctx.Err() == nil {
@@ -321,13 +360,13 @@ func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 		isTrusted := err == nil
 		untrusted, isUntrusted := errors.AsType[*UntrustedClockError](err)
 
-		// After any other error, nothing is known about the clock until the next poll.
+		// After any other error, the clock's state is unknown, so just wait for the next poll.
 		switch {
 		case isUntrusted && time.Since(loggedAt) >= health.LogRepeatInterval:
 			c.log.ErrorContext(ctx, "the system clock has jumped, so timers are paused and commands are rejected; correct the clock, or confirm it if it is right",
 				"clock", untrusted.Seen, "trusted", untrusted.Trusted)
-			// A jump that this process has seen is recorded when it is first logged. Clearing recordedAt makes the
-			// first trusted reading replace that record at once.
+			// Save a jump when it is first logged. Clearing recordedAt makes the next trusted reading overwrite that
+			// record immediately.
 			if loggedAt.IsZero() {
 				c.recordJump(ctx, untrusted)
 			}
@@ -346,8 +385,8 @@ func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 	}
 }
 
-// renewTrust moves the anchor to a trusted reading, so that a clock may be corrected in small
-// steps, and records the reading.
+// renewTrust saves now in the store as the last trusted time, and makes it the new reference for detecting clock jumps.
+// Small corrections of the clock therefore do not add up to a jump. A failure to save is only logged.
 func (c *Clock) renewTrust(ctx context.Context, now time.Time) {
 	c.trust.mu.Lock()
 	c.trust.anchor = newAnchor(now)
@@ -358,7 +397,9 @@ func (c *Clock) renewTrust(ctx context.Context, now time.Time) {
 	}
 }
 
-// recordJump records a jump of the clock that happened while the node ran.
+// recordJump saves in the store that the system clock jumped while this node was running, so that a restarted node does
+// not mistake the jump for downtime. It does nothing if the clock has been untrusted since startup. A failure is only
+// logged.
 func (c *Clock) recordJump(ctx context.Context, untrusted *UntrustedClockError) {
 	c.trust.mu.RLock()
 	hasJumped := c.trust.state == untrustedSinceJump
@@ -372,6 +413,6 @@ func (c *Clock) recordJump(ctx context.Context, untrusted *UntrustedClockError) 
 	}
 }
 
-// isDoubted reports whether the clock can become untrusted at all. A virtual clock is not doubted, nor one
-// that the configuration says to follow blindly.
+// isDoubted reports whether the clock's readings are checked for jumps. The check is off for a virtual (simulated)
+// clock, and if Config.Skew is negative.
 func (c *Clock) isDoubted() bool { return !c.virtual && c.skew >= 0 }

@@ -8,10 +8,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// uptime returns a measure of elapsed time that goes on while the machine sleeps. On these systems
-// Go's own does not, and a laptop that was closed for the night has not jumped.
+// uptime reads a monotonic clock that keeps running while the machine sleeps. Go's own monotonic clock stops during
+// sleep on these systems, so waking a laptop would look like a jump of the system clock.
 func uptime() time.Duration {
 	var t unix.Timespec
-	_ = unix.ClockGettime(sleepingClock, &t) // if it fails, no time seems to pass, and Go's measure is used
+	_ = unix.ClockGettime(sleepingClock, &t) // on failure the result is 0, and callers fall back on Go's clock
 	return time.Duration(t.Nano())
 }

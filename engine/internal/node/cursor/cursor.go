@@ -1,9 +1,11 @@
-// Package cursor keeps positions in the logs of districts, and leases on named work.
+// Package cursor tracks how far background work has got in a district's log, which lists the journal entries of all the
+// district's cases. The scheduler and the subscriptions use it to resume after a restart, and to share work between
+// nodes (engine instances).
 //
-// A [Cursor] is a stored number that only grows. A [Reader] follows a log from its cursor, and handles each entry at
-// least once. A [Lease] is a cursor too: it gives one subscription, or other named work, to one node at a time.
+// A [Cursor] is a stored number that only grows. A [Reader] follows a log from its cursor, and processes each entry at
+// least once. A [Lease], which is built on a cursor, gives one subscription or other named task to one node at a time.
 //
-// The package does not know what an entry means. The lease on a whole district, with its fencing token, is in package
+// The package does not interpret entries. The lease on a whole district, with its fencing token, is in package
 // scheduler.
 package cursor
 
@@ -15,18 +17,19 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Cursor is a number in the store that only grows, and is moved by compare-and-set. It is not safe for
-// concurrent use.
+// Cursor is a named number in the store, typically the position up to which a district's log has been processed. It
+// only grows, and is updated by compare-and-set, so that several nodes can share it. It is not safe for concurrent use.
 type Cursor struct {
 	store          store.Store
 	district, name string
 
-	loaded  bool  // false until Load, and after a move has failed
+	loaded  bool  // false until Load, and after a failed update or Unload
 	value   int64 // as last read or written
 	savedAt time.Time
 }
 
-// New returns a cursor of a district that is not loaded yet. Until then its value is 0.
+// New returns the named cursor of a district. It does not read the store, so the value is 0 until [Cursor.Load] is
+// called.
 func New(s store.Store, district, name string) *Cursor {
 	return &Cursor{store: s, district: district, name: name}
 }
@@ -37,16 +40,18 @@ func (c *Cursor) Name() string { return c.name }
 // Value returns the value that was last read or written.
 func (c *Cursor) Value() int64 { return c.value }
 
-// SavedAt returns when the cursor was last moved, or zero if it has not been since it was loaded.
+// SavedAt returns when c last updated the stored value. It returns the zero time if c has not done so since it was
+// loaded.
 func (c *Cursor) SavedAt() time.Time { return c.savedAt }
 
-// IsLoaded reports whether the cursor has been loaded, and no move has failed since.
+// IsLoaded reports whether c has a usable copy of the stored value. It is false until [Cursor.Load] succeeds, and again
+// after a failed update or [Cursor.Unload].
 func (c *Cursor) IsLoaded() bool { return c.loaded }
 
-// Unload makes the next Load read the store, because somebody else may have moved the cursor.
+// Unload makes the next [Cursor.Load] read the store again. Call it when another node may have moved the cursor.
 func (c *Cursor) Unload() { c.loaded = false }
 
-// Load reads the cursor from the store unless it is loaded.
+// Load reads the cursor's value from the store. It does nothing if the cursor is already loaded.
 func (c *Cursor) Load(ctx context.Context) error {
 	if c.loaded {
 		return nil
@@ -63,7 +68,8 @@ func (c *Cursor) Load(ctx context.Context) error {
 	return nil
 }
 
-// MoveTo moves the cursor forward in the store.
+// MoveTo advances the stored cursor to the given position. It does nothing if the cursor is already there or beyond. If
+// another node has moved the cursor meanwhile, MoveTo returns nil and marks c as not loaded; see [Cursor.IsLoaded].
 func (c *Cursor) MoveTo(ctx context.Context, to int64) error {
 	if to <= c.value {
 		return nil
@@ -72,8 +78,11 @@ func (c *Cursor) MoveTo(ctx context.Context, to int64) error {
 	return c.Moved(to, err)
 }
 
-// Moved records the result of a store call that moves the cursor. A conflict is no error:
-// another node has moved the cursor, and the next Load continues from there.
+// Moved updates c after the caller has written the cursor to the store itself, instead of calling [Cursor.MoveTo]. Pass
+// the new position and the error from that write.
+//
+// After any error, c must be loaded again. Moved returns nil for store.ErrConflict, which only means that another node
+// moved the cursor first. It returns other errors unchanged.
 func (c *Cursor) Moved(to int64, err error) error {
 	if err != nil {
 		c.loaded = false // the stored value is no longer known
@@ -88,11 +97,15 @@ func (c *Cursor) Moved(to int64, err error) error {
 	return nil
 }
 
-// Log says where a district's log ends, and how far its readers have come.
+// Log reports how far background work has got in a district's log, which lists the journal entries of all the
+// district's cases.
 type Log struct {
 	District string
-	// End is the position of the last entry. Delivered and Summarised are the stored cursors.
+	// End is the position of the last entry. Delivered is the position up to which messages between cases have been
+	// delivered. Summarised is the position up to which the case summaries for lists and reports have been updated.
 	End, Delivered, Summarised int64
-	// Renewed is the position of the register that all summaries reflect, or 0 if some may be of an older program.
+	// Renewed is a position in a different log, the district's configuration log. All case summaries take account of
+	// the configuration changes up to that position. Renewed is 0 if some summaries may still be from an older release
+	// of the engine.
 	Renewed int64
 }

@@ -12,30 +12,33 @@ import (
 )
 
 const (
-	// leasePrefix begins the name of the cursor that is a subscription's lease in a district. A lease
-	// counts renewals, and a store's check takes any cursor not named "renewal-…" for a position in the log.
+	// leasePrefix begins the name of every cursor that implements a lease. The name must start with "renewal-", because
+	// a lease counts renewals, and a store's consistency check treats any other cursor as a position in the log.
 	leasePrefix = "renewal-lease:"
-	// In each period a lease is renewed leaseRenewals times, and a node that waits for
-	// it looks leasePolls times.
+	// In each lease period, the holder renews the lease leaseRenewals times, and a waiting node reads it leasePolls
+	// times.
 	leaseRenewals = 3
 	leasePolls    = 5
 )
 
-// Lease gives one subscription, or other named work, in one district to one node. The district's own lease
-// will not do: the node that holds it need not have the subscription, and would keep out the one that has.
+// Lease gives one node at a time the right to run a named task in one district. An example is a subscription, which
+// feeds the district's journal entries to an application's handler. The scheduler's lease on the whole district cannot
+// serve for that, because its holder may not have the handler.
 //
-// It is a counter, moved by compare-and-set, that is odd while it is held. The holder keeps raising
-// it. Whoever sees it stand still for a whole period takes over, so no clocks are compared.
+// A lease is a stored counter, updated by compare-and-set, that is odd while the lease is held. The holder renews the
+// lease by increasing the counter. Another node may take over after seeing no change for a whole period, so the nodes'
+// clocks need not agree.
 type Lease struct {
 	cursor Cursor
 	period time.Duration
 }
 
-// IsHeld reports whether some node had the lease when it was last read.
+// IsHeld reports whether any node held the lease when the lease was last read or written. It does not access the store.
 func (l *Lease) IsHeld() bool { return l.cursor.value%2 == 1 }
 
-// Await reports whether the lease can be taken: it is free, or its holder has not renewed it for a
-// period. It gives up as soon as the holder shows a sign of life.
+// Await reports whether the lease can be taken. If another node holds the lease, Await polls the store for up to one
+// lease period. It returns true if the lease is free, or was not renewed during that period. It returns false as soon
+// as it sees a renewal or a new holder.
 func (l *Lease) Await(ctx context.Context) (bool, error) {
 	seen := l.cursor.value
 	since := time.Now()
@@ -56,9 +59,10 @@ func (l *Lease) Await(ctx context.Context) (bool, error) {
 	return !l.IsHeld(), nil
 }
 
-// Acquire takes or renews the lease. It returns store.ErrFenced if another node was faster.
+// Acquire takes or renews the lease. It returns store.ErrFenced if another node has changed the lease since l last read
+// or wrote it. Before taking a lease, call [Lease.Await].
 func (l *Lease) Acquire(ctx context.Context) error {
-	next := (l.cursor.value + 1) | 1 // the next odd number
+	next := (l.cursor.value + 1) | 1 // the next odd number; an odd counter means that the lease is held
 	err := l.cursor.store.SetCursor(ctx, l.cursor.district, l.cursor.name, l.cursor.value, next)
 	if errors.Is(err, store.ErrConflict) {
 		return store.ErrFenced
@@ -66,36 +70,38 @@ func (l *Lease) Acquire(ctx context.Context) error {
 	return l.cursor.Moved(next, err)
 }
 
-// release frees a lease that is held.
+// release frees the lease by making its counter even. The caller must have acquired the lease.
 func (l *Lease) release(ctx context.Context) error { return l.cursor.MoveTo(ctx, l.cursor.value+1) }
 
 var errLapsed = errors.New("the lease could not be renewed in time")
 
-// Steps are what [Lease.Run] does while it holds the lease. Only Renew runs concurrently with
-// another step, which is Work.
+// Steps holds the callbacks that [Lease.Run] calls while it holds the lease. Load, Work and Save are called in that
+// order. Renew runs concurrently with Work.
 type Steps struct {
-	// Load, if not nil, comes before the first renewal. If it fails, Work is skipped.
+	// Load, if not nil, is called once the lease has been taken, before any renewal. If Load fails, Work is skipped.
 	Load func(context.Context) error
-	// Work must return soon after ctx ends, which happens when the lease is lost. It may end ctx itself,
-	// with an error, by calling stop.
+	// Work does the task. It must return soon after ctx is cancelled, which happens if the lease is lost. Work may
+	// cancel ctx itself by calling stop with an error.
 	Work func(ctx context.Context, stop context.CancelCauseFunc)
-	// Renew is called regularly during Work, and must call [Lease.Acquire].
+	// Renew is called periodically during Work, and must call [Lease.Acquire].
 	Renew func(context.Context) error
-	// Save, if not nil, comes after the last renewal and before the release, even if another step has
-	// failed. It gets a context of its own, with a short timeout.
+	// Save, if not nil, is called after the last renewal and before the lease is released, even if another step has
+	// failed. It gets its own context, with a short timeout.
 	Save func(context.Context) error
 }
 
-// Run takes the lease, does the steps and releases the lease. The caller must have called Await. The lease is lost a
-// period after its last successful renewal began, whether or not the store answers the next.
+// Run takes the lease, calls the functions in steps, and releases the lease. Call it only after [Lease.Await] has
+// returned true. Run cancels the work if a renewal fails, or if a whole lease period passes after the start of the last
+// successful renewal.
 //
-// If the lease cannot be taken, wasHeld is false and err is that of [Lease.Acquire]. Otherwise err is the
-// error of Load, or the cause for which the context of Work ended, or the error of Save.
+// If the lease cannot be taken, wasHeld is false and err comes from [Lease.Acquire]. Otherwise, err is the first of
+// these that is not nil: the error from steps.Load, the cause of the work's cancellation, and the error from
+// steps.Save.
 func (l *Lease) Run(ctx context.Context, steps Steps) (wasHeld bool, err error) {
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 
-	// The timer starts before the lease is taken, so that it fires before another node can take over.
+	// Start the timer before taking the lease, so that it fires before another node can take over.
 	lapse := time.AfterFunc(l.period, func() { stop(errLapsed) })
 	defer lapse.Stop()
 	if err := l.Acquire(ctx); err != nil {
@@ -104,9 +110,9 @@ func (l *Lease) Run(ctx context.Context, steps Steps) (wasHeld bool, err error) 
 
 	err = steps.loadAndWork(ctx, stop, l.period, lapse)
 
-	// Save and release even if ctx has ended, or the next holder would wait out the period and repeat the work. The
-	// lease may be lost by now, which Save must allow for. The minimum gives the store time to answer when the period
-	// is very short.
+	// Save and release even if ctx is done, because otherwise the next holder would wait a whole period and then repeat
+	// the work. Another node may have taken the lease by now, and steps.Save must be safe in that case. The timeout is
+	// at least one second, so that the store has time to respond even if the period is very short.
 	cleanupTimeout := max(time.Second, l.period/leaseRenewals)
 	cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
 	defer cancel()
@@ -114,12 +120,14 @@ func (l *Lease) Run(ctx context.Context, steps Steps) (wasHeld bool, err error) 
 		saveErr := steps.Save(cleanupCtx)
 		err = cmp.Or(err, saveErr)
 	}
-	_ = l.release(cleanupCtx) // on failure the lease runs out
+	_ = l.release(cleanupCtx) // if this fails, the lease simply expires
 	return true, err
 }
 
-// loadAndWork loads, and then works while it renews the lease. It returns the error of loading, or the cause for which
-// the work was stopped.
+// loadAndWork calls s.Load, and then runs s.Work while another goroutine keeps renewing the lease. Each renewal
+// postpones lapse, the timer that fires when the lease expires. A failed renewal cancels ctx through stop.
+//
+// It returns the error from s.Load, or else the cause of ctx's cancellation, if any.
 func (s Steps) loadAndWork(
 	ctx context.Context, stop context.CancelCauseFunc, period time.Duration, lapse *time.Timer,
 ) error {
@@ -132,7 +140,7 @@ func (s Steps) loadAndWork(
 	var renewer sync.WaitGroup
 	workEnded := make(chan struct{})
 	renewer.Go(func() {
-		// Without a renewal another node may take the lease over, so the work must not go on.
+		// Without a renewal, another node may take over the lease, so the work must stop.
 		if err := keepRenewing(ctx, period, workEnded, lapse, s.Renew); err != nil {
 			stop(err)
 		}
@@ -144,7 +152,8 @@ func (s Steps) loadAndWork(
 	return context.Cause(ctx)
 }
 
-// keepRenewing calls renew regularly and puts off the timer lapse, until ended is closed or renew fails.
+// keepRenewing calls renew several times per lease period, until the ended channel is closed or renew fails. After each
+// successful renewal it resets lapse, the timer that fires when the lease expires.
 func keepRenewing(
 	ctx context.Context, period time.Duration, ended <-chan struct{}, lapse *time.Timer,
 	renew func(context.Context) error,
@@ -159,7 +168,8 @@ func keepRenewing(
 		case <-ticker.C:
 		}
 
-		// Other nodes may see the renewal long before its answer arrives, so the period counts from its start.
+		// Count the period from the start of the renewal, because other nodes may see the renewal long before its reply
+		// arrives here.
 		began := time.Now()
 		if err := renew(ctx); err != nil {
 			return err
@@ -168,22 +178,26 @@ func keepRenewing(
 	}
 }
 
-// Leases makes the leases of one store. It is safe for concurrent use.
+// Leases creates the [Lease] values for one store, all with the same period. It is safe for concurrent use.
 type Leases struct {
 	store  store.Store
 	period time.Duration
 }
 
-// NewLeases returns leases that run out a period after their last renewal.
+// NewLeases returns a factory for leases in the store s. Each lease expires if it is not renewed within period.
 func NewLeases(s store.Store, period time.Duration) Leases { return Leases{store: s, period: period} }
 
-// RenewalInterval returns how often a lease is renewed.
+// RenewalInterval returns how often the holder of a lease renews it.
 func (ls Leases) RenewalInterval() time.Duration { return ls.period / leaseRenewals }
 
-// PollInterval returns how often a node that waits for a lease looks at it.
+// PollInterval returns how often a node that is waiting for a lease checks it.
 func (ls Leases) PollInterval() time.Duration { return ls.period / leasePolls }
 
-// Among returns the lease of a subscription, given the cursors of its district as the caller has just read them.
+// Among returns the lease for running the named subscription in a district. A subscription feeds journal entries to a
+// handler, and only one node may run it at a time.
+//
+// A lease is stored as one of the district's cursors. The caller passes the cursor values that it has just read, so
+// Among does not read the store.
 func (ls Leases) Among(cursors map[string]int64, district, subscription string) Lease {
 	name := leasePrefix + subscription
 	return Lease{
@@ -192,13 +206,15 @@ func (ls Leases) Among(cursors map[string]int64, district, subscription string) 
 	}
 }
 
-// Exclusively does some work under a lease of that name in a district, and reports whether it did. It does
-// not if a living node has the lease. The context of the work ends if the lease is lost. If the work was
-// done, the error is the work's own.
+// Exclusively calls work while holding the named lease in a district, so that only one node runs the task at a time.
+// The context passed to work is cancelled if the lease is lost.
+//
+// If work was called, isDone is true and err is the error from work. If another live node holds the lease, Exclusively
+// returns false and nil. Finding that out can take up to one lease period.
 func (ls Leases) Exclusively(
 	ctx context.Context, district, name string, work func(context.Context) error,
 ) (isDone bool, err error) {
-	// The extra colon sets the name apart from that of a subscription's lease; see [Leases.Among].
+	// The extra colon keeps the name distinct from the names that [Leases.Among] builds with the same prefix.
 	lease := Lease{
 		cursor: Cursor{store: ls.store, district: district, name: leasePrefix + ":" + name},
 		period: ls.period,
@@ -221,12 +237,12 @@ func (ls Leases) Exclusively(
 		Renew: lease.Acquire,
 	})
 	if wasHeld {
-		// Here err only says why the work's context ended. Work that was cut short reports that itself, and work that
-		// was completed has not failed.
+		// Ignore err, which only says why the work's context was cancelled. Interrupted work reports that itself, and
+		// completed work has not failed.
 		return true, workErr
 	}
 	if errors.Is(err, store.ErrFenced) {
-		return false, nil // another node was faster
+		return false, nil // another node took the lease first
 	}
 	return false, err
 }

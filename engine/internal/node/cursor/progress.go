@@ -7,26 +7,32 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Progress is the part of a reader that commits and the planning loop use while the
-// reader works. Because it knows this node's own commits, a reader need not read them
-// back, and need not run at all for those that hold nothing for it.
+// Progress tracks in memory how far a [Reader] has got in a district's log. It is safe for concurrent use, so the
+// scheduler can check for pending work while the reader is running.
+//
+// Progress also remembers this node's own commits. The reader then need not read those commits back from the store, and
+// need not run at all if they contain nothing for it.
 type Progress struct {
 	mu      sync.Mutex
-	started bool               // done is known; a node that does no background work keeps no ranges
-	done    int64              // nothing is left to handle up to this position
-	saved   int64              // the stored cursor
+	started bool               // done is valid; until then, commits are not remembered
+	done    int64              // everything up to this position has been processed
+	saved   int64              // the value of the stored cursor
 	own     map[int64]logRange // this node's commits after done, by their first position
-	ownEnd  int64              // the last position of the furthest of them
+	ownEnd  int64              // the highest position of any remembered commit
 }
 
-// logRange is the part of a log that one commit appended.
+// logRange describes the consecutive entries that one commit appended to a district's log.
 type logRange struct {
 	last    int64
-	records []store.Record // those that the reader must handle
+	records []store.Record // the entries that the reader must process
 }
 
-// AddOwn records a commit of this node whose first entry is at position first, and whose last is at last.
-// records are those of its entries that the reader must handle.
+// AddOwn remembers a commit made by this node, so that the log's reader need not fetch it from the store. The commit
+// occupies the log positions first to last, inclusive. The records slice holds only those of its entries that the
+// reader must process, and may be empty.
+//
+// AddOwn does nothing before the first call to [Progress.AdvanceTo], so a node that runs no background work remembers
+// no commits.
 func (p *Progress) AddOwn(first, last int64, records []store.Record) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -34,7 +40,7 @@ func (p *Progress) AddOwn(first, last int64, records []store.Record) {
 		return
 	}
 
-	// Dropping the ranges loses nothing, because the reader then reads them from the log.
+	// Dropping the remembered commits is safe, because the reader then fetches them from the store.
 	if p.own == nil || len(p.own) == maxOwnRanges {
 		p.own = map[int64]logRange{}
 	}
@@ -43,8 +49,11 @@ func (p *Progress) AddOwn(first, last int64, records []store.Record) {
 	p.skipEmptyRanges()
 }
 
-// ownAfter returns the records of the unbroken run of own commits after a position, and
-// the last position of that run.
+// ownAfter returns the next unprocessed log records after the given position, as far as they are available in memory. A
+// node keeps its own commits in memory, so that it need not read them back. ownAfter stops at the first commit that is
+// not in memory.
+//
+// The result named last is the end of the commits that were found. The caller continues reading the store from there.
 func (p *Progress) ownAfter(position int64) (records []store.Record, last int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -60,7 +69,12 @@ func (p *Progress) ownAfter(position int64) (records []store.Record, last int64)
 	}
 }
 
-// HasGap reports whether own commits reach end, but not in an unbroken run after a position.
+// HasGap reports whether there is a hole in the commits that this node keeps in memory. The node's concurrent commits
+// can be reported out of order, so a later one may be in memory before an earlier one. The caller may then wait briefly
+// for the hole to be filled, instead of reading the store.
+//
+// HasGap examines the log positions in the range (position, end]. It returns false unless the commits in memory reach
+// the end of that range.
 func (p *Progress) HasGap(position, end int64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -75,13 +89,14 @@ func (p *Progress) HasGap(position, end int64) bool {
 	}
 }
 
-// AdvanceTo records that nothing is left to handle up to a position.
+// AdvanceTo records that the log has been processed up to and including the given position. It drops the commits that
+// were kept in memory up to there. It never moves the progress backwards.
 func (p *Progress) AdvanceTo(position int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
 	p.started = true
-	if position <= p.done { // as in most rounds of the loop, which need not walk the own commits
+	if position <= p.done { // the usual case, which need not scan p.own
 		return
 	}
 
@@ -90,8 +105,9 @@ func (p *Progress) AdvanceTo(position int64) {
 	p.skipEmptyRanges()
 }
 
-// skipEmptyRanges advances p.done over the own commits that follow it and hold nothing for the reader. The caller
-// holds p.mu.
+// skipEmptyRanges advances p.done, the last processed log position, past commits that need no processing. It looks at
+// this node's own commits in log order, and stops at the first one that has records to process or is not in memory. The
+// [Reader] then need not run for the skipped commits. The caller must hold p.mu.
 func (p *Progress) skipEmptyRanges() {
 	for {
 		next, ok := p.own[p.done+1]
@@ -103,14 +119,17 @@ func (p *Progress) skipEmptyRanges() {
 	}
 }
 
-// SetSaved records a value of the stored cursor.
+// SetSaved records that the cursor in the store has reached the given position. It ignores a position lower than one
+// recorded earlier.
 func (p *Progress) SetSaved(position int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.saved = max(p.saved, position)
 }
 
-// Rewind drops what was handled after the stored cursor.
+// Rewind resets the progress to the position that was last saved in the store, and forgets the commits that were kept
+// in memory. Everything after that position counts as unprocessed again. Call Rewind if the progress could not be
+// saved, or if the database has been rolled back.
 func (p *Progress) Rewind() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -118,22 +137,23 @@ func (p *Progress) Rewind() {
 	p.own = nil
 }
 
-// IsStarted reports whether it is known how far the reader has come.
+// IsStarted reports whether the reader's position is known, that is, whether [Progress.AdvanceTo] has been called.
 func (p *Progress) IsStarted() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.started
 }
 
-// IsBehind reports whether anything is left to handle up to a position.
+// IsBehind reports whether the log still has to be processed up to the given position.
 func (p *Progress) IsBehind(position int64) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.done < position
 }
 
-// NeedsSave reports whether the stored cursor lags far enough behind to be saved although
-// there was nothing to handle.
+// NeedsSave reports whether the position saved in the store is at least maxUnsaved entries behind the progress in
+// memory. The log's [Reader] should then run and save its position, even if it has nothing to process. Otherwise it
+// would have to reread all those entries after a restart.
 func (p *Progress) NeedsSave() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -16,76 +16,81 @@ import (
 )
 
 const (
-	// PageSize is how many records a reader handles at a time.
+	// PageSize is the number of log records at which a [Reader] passes a batch to its handler.
 	PageSize = 256
-	// maxOwnRanges is how many of its own commits a node remembers for a reader. Beyond that
-	// it drops them, and the reader reads the log.
+	// maxOwnRanges is the most commits of this node that are kept in memory for a reader. At that limit they are all
+	// dropped, and the reader fetches them from the store.
 	maxOwnRanges = 4096
-	// maxUnsaved is how many entries a reader may pass without work before it saves its
-	// cursor. After a restart they are read again.
+	// maxUnsaved is how many irrelevant entries a reader may skip before it saves its cursor. Entries after the saved
+	// cursor are read again after a restart.
 	maxUnsaved = 10_000
 )
 
-// Reader does the work that follows a commit. It passes through a district's log in order
-// and saves its cursor with the effect or after it, so every entry is handled at least
-// once. Handling an entry again must change nothing.
+// Reader feeds the entries in a district's log, in order, to background work such as delivering messages between cases.
+// Its position is stored in a [Cursor]. The cursor must be saved together with the work's effects or after them. Every
+// entry is then processed at least once, so the work must be idempotent.
 //
-// Delivery and summaries are readers that differ in wants and in the function that they
-// give to CatchUp. Correction follows the register instead of the log, so it uses only
-// Cursor and Progress. A subscriber has no barrier after each page, so it does without CatchUp.
+// Most callers use [Reader.CatchUp], which processes the log in batches. A caller that does not wait for each batch to
+// finish uses [Reader.Unread] instead.
 //
-// Progress is safe for concurrent use. Everything else is for one goroutine at a time.
+// The Progress field is safe for concurrent use. The rest of a Reader is not.
 type Reader struct {
 	Cursor
 	Progress Progress
 
-	// wants selects the records of the log to handle.
+	// wants selects the log records to process.
 	wants   func(store.Record) bool
-	read    int64               // the last position that was passed
-	failed  map[int64]uuid.UUID // positions up to read that must be handled again, each with its case
+	read    int64               // the last position that was read
+	failed  map[int64]uuid.UUID // the case id for each log position that must be retried
 	hasGap  bool                // see TakeGap
-	retryAt time.Time           // when they may be
+	retryAt time.Time           // failed records are not retried before this time
 }
 
-// NewReader returns a reader that handles the records of a district's log that wants selects.
+// NewReader returns a reader of a district's log that saves its position in the named cursor. The wants function
+// selects the records to process.
 func NewReader(s store.Store, district, name string, wants func(store.Record) bool) *Reader {
 	return &Reader{Cursor: Cursor{store: s, district: district, name: name}, wants: wants}
 }
 
-// Position returns the last position that the reader has passed.
+// Position returns the last log position that the reader has read. Earlier records may still be waiting for a retry;
+// see [Reader.Reached].
 func (r *Reader) Position() int64 { return r.read }
 
-// ResumeAfter makes [Reader.Unread] go on after a position.
+// ResumeAfter makes the next call to [Reader.Unread] start just after the given log position.
 func (r *Reader) ResumeAfter(position int64) { r.read = position }
 
-// TakeGap reports whether the log has lacked a position that the reader passed since the last call.
+// TakeGap reports whether the reader has come across a missing position in the log since the last call to TakeGap.
+// Positions are consecutive, so a gap means that an entry has been lost.
 func (r *Reader) TakeGap() bool {
 	hasGap := r.hasGap
 	r.hasGap = false
 	return hasGap
 }
 
-// DelayRetries keeps the failed records from being handled again for a while.
+// DelayRetries keeps [Reader.CatchUp] from retrying failed records until the delay has passed.
 func (r *Reader) DelayRetries(delay time.Duration) { r.retryAt = time.Now().Add(delay) }
 
-// CatchUp calls handle for each page of records: first those that failed before, unless their retry is delayed, then
-// those that [Reader.Unread] yields. end is where the log ended when the district was last looked at.
+// CatchUp passes the log's unprocessed records to handle, in batches. It starts with earlier failures that are due for
+// a retry, and then reads new records at least up to the position end. The caller is responsible for saving the cursor;
+// see [Reader.Save].
 //
-// handle reports a record that it could not process with r.Fail. Such a record holds back
-// the cursor, but not the records after it. If handle returns an error or loses the
-// cursor to another node, CatchUp stops, and its next call starts at the stored cursor.
+// To have a single record retried later, handle calls [Reader.Fail]. Later records are still processed, but the cursor
+// stays before the failed record.
+//
+// CatchUp stops if handle returns an error, or if another node has moved the cursor. The next call then starts again
+// from the stored cursor.
 func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []store.Record) error) error {
-	if !r.loaded { // as at the first call, or after a page or a move of the cursor has failed
+	if !r.loaded { // on the first call, or after a batch or a cursor update has failed
 		if err := r.Load(ctx); err != nil {
 			return err
 		}
-		// Start over at the stored cursor. This reader never saves it beyond a failed record, so the failures are met
-		// again, unless another node has handled them.
+		// Start again from the stored cursor. This reader never saves the cursor beyond a failed record, so it will
+		// come to the failed records again, unless another node has processed them.
 		r.read = r.value
 		r.failed = nil
 	}
 
-	// A failure to read does not keep the records that were read from being handled.
+	// Even if a read fails, process the records that were read.
 	page, readErr := r.takeFailed(ctx)
 	for rec, err := range r.Unread(ctx, end) {
 		if err != nil {
@@ -98,8 +103,8 @@ func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []stor
 		}
 
 		handleErr := r.handlePage(page, handle)
-		// A failed page and a lost cursor both unload the cursor. If only ctx has ended, r.read stands just after this
-		// page, and a later call goes on from there.
+		// The cursor is unloaded if the batch failed or another node moved the cursor. If only ctx is done, r.read is
+		// at the end of this batch, and a later call continues from there.
 		if !r.loaded || ctx.Err() != nil {
 			return errors.Join(readErr, handleErr)
 		}
@@ -107,16 +112,16 @@ func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []stor
 	}
 
 	handleErr := r.handlePage(page, handle)
-	// Progress tells the scheduler that nothing is left up to a position. That is not so after a failed page, or while
-	// a record awaits its retry.
+	// AdvanceTo tells the scheduler that no work is left up to r.read. That would be false after a failed batch, or
+	// while a record is waiting for a retry.
 	if r.loaded && len(r.failed) == 0 {
 		r.Progress.AdvanceTo(r.read)
 	}
 	return errors.Join(readErr, handleErr)
 }
 
-// handlePage calls handle unless the page is empty. After an error it unloads the cursor, because r.read has passed
-// records that were not handled.
+// handlePage passes one batch of log records to handle, unless the batch is empty. If handle fails, the cursor is
+// unloaded, so that the next [Reader.CatchUp] starts again from the stored position and does not skip these records.
 func (r *Reader) handlePage(page []store.Record, handle func(page []store.Record) error) error {
 	if len(page) == 0 {
 		return nil
@@ -128,7 +133,9 @@ func (r *Reader) handlePage(page []store.Record, handle func(page []store.Record
 	return nil
 }
 
-// takeFailed reads the failed records again, unless their retry is delayed. Those that it cannot read stay failed.
+// takeFailed reads the records that were marked with [Reader.Fail], so that they can be retried, and clears their
+// marks. A record that cannot be read stays marked. It returns nothing while retries are delayed by
+// [Reader.DelayRetries].
 func (r *Reader) takeFailed(ctx context.Context) ([]store.Record, error) {
 	if time.Now().Before(r.retryAt) {
 		return nil, nil
@@ -140,7 +147,8 @@ func (r *Reader) takeFailed(ctx context.Context) ([]store.Record, error) {
 	var records []store.Record
 	var errs concurrent.Errors
 	for _, position := range slices.Sorted(maps.Keys(failed)) {
-		// If a restore has cut the log off before the position, nothing is yielded, and the failure is forgotten.
+		// If a restore has truncated the log before this position, the loop yields nothing, and the failure is
+		// forgotten.
 		for rec, err := range r.store.Log(ctx, r.district, position-1) {
 			if err != nil {
 				r.Fail(position, failed[position])
@@ -148,14 +156,17 @@ func (r *Reader) takeFailed(ctx context.Context) ([]store.Record, error) {
 			} else {
 				records = append(records, rec)
 			}
-			break // only the record at position is wanted
+			break // only the record at position is needed
 		}
 	}
 	return records, errs.Join()
 }
 
-// Unread yields the wanted records after r.read, and advances r.read. It takes this node's own commits from memory for
-// as long as they follow one another, even beyond end. If they stop short of end, it reads the log up to there.
+// Unread iterates over the log records that the reader has not read yet, and advances the reader's position as it goes.
+// It yields only the records that pass the filter given to [NewReader].
+//
+// The end argument is the log position at which reading from the store stops. This node's own commits are taken from
+// memory where possible, and may go beyond that position.
 func (r *Reader) Unread(ctx context.Context, end int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		if !r.yieldOwn(yield) {
@@ -170,7 +181,7 @@ func (r *Reader) Unread(ctx context.Context, end int64) iter.Seq2[store.Record, 
 				yield(rec, err)
 				return
 			}
-			// A skipped position is a lost entry. The summary reader then looks for the case that it has damaged.
+			// A skipped position means a lost entry. The scheduler then looks for the damaged case; see TakeGap.
 			r.hasGap = r.hasGap || rec.Position != r.read+1
 			r.read = rec.Position
 			if r.wants(rec) && !yield(rec, nil) {
@@ -181,13 +192,14 @@ func (r *Reader) Unread(ctx context.Context, end int64) iter.Seq2[store.Record, 
 			}
 		}
 
-		// More of this node's own commits may follow what was read from the log.
+		// More of this node's own commits may follow the records from the store.
 		r.yieldOwn(yield)
 	}
 }
 
-// yieldOwn yields the wanted records of the unbroken run of this node's commits after r.read, and advances r.read. It
-// reports false if yield did.
+// yieldOwn yields the next unread log records that are available in memory, because this node committed them itself. It
+// stops at the first commit that is not in memory, and advances r.read as it goes. It returns false if yield asked to
+// stop.
 func (r *Reader) yieldOwn(yield func(store.Record, error) bool) bool {
 	records, last := r.Progress.ownAfter(r.read)
 	for _, rec := range records {
@@ -200,7 +212,8 @@ func (r *Reader) yieldOwn(yield func(store.Record, error) bool) bool {
 	return true
 }
 
-// Fail marks the position of an entry of a case to be handled again by a later CatchUp.
+// Fail marks the record at the given log position to be retried by a later call to [Reader.CatchUp]. The id argument
+// identifies the record's case.
 func (r *Reader) Fail(position int64, id uuid.UUID) {
 	if r.failed == nil {
 		r.failed = map[int64]uuid.UUID{}
@@ -208,7 +221,8 @@ func (r *Reader) Fail(position int64, id uuid.UUID) {
 	r.failed[position] = id
 }
 
-// FirstFailures returns the first failed position of each case that has one.
+// FirstFailures returns, for each case with records that are waiting for a retry, the log position of the earliest such
+// record. The map is keyed by case id.
 func (r *Reader) FirstFailures() map[uuid.UUID]int64 {
 	first := map[uuid.UUID]int64{}
 	for position, id := range r.failed {
@@ -219,7 +233,8 @@ func (r *Reader) FirstFailures() map[uuid.UUID]int64 {
 	return first
 }
 
-// Reached returns the position up to which everything is handled.
+// Reached returns the log position up to which every record has been processed. If some records are waiting for a
+// retry, that is the position just before the first of them.
 func (r *Reader) Reached() int64 {
 	if len(r.failed) > 0 {
 		return slices.Min(slices.Collect(maps.Keys(r.failed))) - 1
@@ -227,7 +242,7 @@ func (r *Reader) Reached() int64 {
 	return r.read
 }
 
-// Save moves the stored cursor to the position reached.
+// Save advances the stored cursor to [Reader.Reached], the position up to which every record has been processed.
 func (r *Reader) Save(ctx context.Context) error {
 	err := r.MoveTo(ctx, r.Reached())
 	r.Progress.SetSaved(r.value)

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// ClassesOf returns the classes that a district has for a command at an instant. One that this store lacks has none.
+// ClassesOf returns the classes of a district at the given time. A class is a category, such as "remote", for which a
+// procedure can set different time limits. It returns nil if the district is not in this store.
 func (read ConfigLogReader) ClassesOf(ctx context.Context, district string, at time.Time) ([]string, error) {
 	state, err := read(ctx, district)
 	if errors.Is(err, ErrNoDistrict) {

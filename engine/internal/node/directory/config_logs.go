@@ -15,31 +15,37 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ErrNoDistrict is returned for a district without a register. It matches
-// store.ErrNotFound.
+// ErrNoDistrict is returned for a district that does not exist in the store, that is, whose configuration log is empty.
+// It matches store.ErrNotFound.
 var ErrNoDistrict = fmt.Errorf("no such district: %w", store.ErrNotFound)
 
-// ConfigLogs caches the folded registers and the metadata of districts. It is safe for concurrent use.
+// ConfigLogs reads, caches and appends to the configuration logs of districts. A configuration log records every change
+// to a district's staff, calendar and procedure versions. The cache holds the [configlog.State] that results from
+// replaying each log, and a small summary of it called metadata.
+//
+// ConfigLogs is safe for concurrent use.
 type ConfigLogs struct {
 	store  store.ConfigLogs
 	ttl    time.Duration // see CacheTTL
-	readAt sync.Map      // by district: the time.Time at which the last read by Recent began
+	readAt sync.Map      // district → the time.Time at which Recent last began a read
 
-	bulkRead chan struct{} // semaphore of one slot; see readAllMetadata
+	bulkRead chan struct{} // a semaphore with one slot; see readAllMetadata
 
 	mu              sync.RWMutex
 	known           map[string]*configlog.State
 	metadata        map[string]*configlog.Metadata
-	cacheGeneration int // counts the calls of ClearCache
+	cacheGeneration int // incremented by ClearCache
 }
 
-// sharedPool is a register.Pool that is safe for concurrent use.
+// sharedPool wraps a [configlog.Pool], which parses calendars and indicator sets and caches the results, to make it
+// safe for concurrent use.
 type sharedPool struct {
 	mu   sync.Mutex
 	pool configlog.Pool
 }
 
-// parser serves all nodes of the process, because each query about the past has a node of its own.
+// parser is shared by all nodes in the process. Each query about the past creates its own node, which would otherwise
+// parse everything again.
 var parser sharedPool
 
 func (p *sharedPool) Calendar(body string) (*calendar.Calendar, i18n.Text) {
@@ -54,10 +60,12 @@ func (p *sharedPool) IndicatorSet(body string) (*finding.IndicatorSet, i18n.Text
 	return p.pool.IndicatorSet(body)
 }
 
-// CacheTTL returns how long a node relies on a register or a token that it has read from a server, so
-// that a program's every request need not read both again. Whoever changes one waits as long before
-// saying that it is done, so a request that begins after that does not get the old one. For a store in this
-// process, where reading is cheap, it is 0.
+// CacheTTL returns how long a node may use a cached district configuration or access token without checking the store.
+// A rapid series of requests to a database server then need not read both again each time. For an in-process store,
+// where reads are cheap, it returns 0.
+//
+// Code that changes a configuration or a token must wait this long before it reports success. No later request can then
+// see the old value.
 func CacheTTL(s store.Store) time.Duration {
 	if _, isServer := s.(store.WallClock); isServer {
 		return 100 * time.Millisecond
@@ -65,8 +73,10 @@ func CacheTTL(s store.Store) time.Duration {
 	return 0
 }
 
-// NewConfigLogs returns an empty cache of the registers in a store. ttl is the store's [CacheTTL], or 0 if
-// [Registers.Recent] is not to rely on an earlier read and [Registers.Append] is not to wait.
+// NewConfigLogs returns an empty cache of the district configurations in the store s.
+//
+// The ttl argument is how long [ConfigLogs.Recent] may reuse an earlier read, and how long [ConfigLogs.Append] waits
+// for other nodes' copies to expire. Pass the store's [CacheTTL], or 0 to turn off both behaviours.
 func NewConfigLogs(s store.ConfigLogs, ttl time.Duration) *ConfigLogs {
 	return &ConfigLogs{
 		store:    s,
@@ -77,8 +87,9 @@ func NewConfigLogs(s store.ConfigLogs, ttl time.Duration) *ConfigLogs {
 	}
 }
 
-// Get returns the cached register of a district, and reads it only if there is none. It
-// may lag behind the store; a commit that rests on it detects that.
+// Get returns the configuration of the named district from the cache. It reads the store only if the district is not
+// cached, so the result may be out of date. A command can still use it, because a commit based on an outdated
+// configuration is rejected as a conflict.
 func (rs *ConfigLogs) Get(ctx context.Context, name string) (*configlog.State, error) {
 	if cached := rs.Cached(name); cached != nil {
 		return cached, nil
@@ -86,18 +97,22 @@ func (rs *ConfigLogs) Get(ctx context.Context, name string) (*configlog.State, e
 	return rs.Refresh(ctx, name)
 }
 
-// Refresh reads the new records of a register and returns its current state. If there are
-// none, it returns the same *State as before.
+// Refresh returns the current configuration of the named district. It reads any new configuration log records from the
+// store, and updates the cache. If nothing has changed, it returns the same pointer as before. It returns
+// [ErrNoDistrict] for an unknown district.
 func (rs *ConfigLogs) Refresh(ctx context.Context, name string) (*configlog.State, error) {
 	return rs.read(ctx, name, true)
 }
 
-// Peek is Refresh, but caches no register that is not cached yet.
+// Peek returns the current configuration of the named district, like [ConfigLogs.Refresh], but does not add a new
+// district to the cache. Use it when scanning many districts, to save memory.
 func (rs *ConfigLogs) Peek(ctx context.Context, name string) (*configlog.State, error) {
 	return rs.read(ctx, name, false)
 }
 
-// read brings a register up to date. It caches the result if shouldCache is set, or if the register was cached before.
+// read returns the current configuration of the named district. It starts from the cached configuration, if any, and
+// applies the newer records from the store. The result is cached if shouldCache is true or the district was already
+// cached.
 func (rs *ConfigLogs) read(ctx context.Context, name string, shouldCache bool) (*configlog.State, error) {
 	rs.mu.RLock()
 	state := rs.known[name]
@@ -107,15 +122,15 @@ func (rs *ConfigLogs) read(ctx context.Context, name string, shouldCache bool) (
 	if state == nil {
 		state = rs.Empty(name)
 	} else {
-		shouldCache = true // it takes up memory already, and the next call need not read the same records again
+		shouldCache = true // it is in memory anyway, and the next call need not reread the same records
 	}
 
 	records, err := rs.Records(ctx, name, state.Position)
 	if err != nil {
 		return nil, err
 	}
-	// The cache is cleared when the store may have gone back in time. If that happened meanwhile, the records may
-	// continue another history than that of state.
+	// The cache is cleared when the database may have been rolled back. If that happened during the read, the records
+	// may not be a continuation of state, so start again.
 	if rs.currentCacheGeneration() != generation {
 		return rs.read(ctx, name, shouldCache)
 	}
@@ -136,18 +151,21 @@ func (rs *ConfigLogs) read(ctx context.Context, name string, shouldCache bool) (
 	return next, nil
 }
 
-// Empty returns the register of a district before its first record.
+// Empty returns the initial configuration of the named district, to which no records have been applied.
 func (rs *ConfigLogs) Empty(name string) *configlog.State {
 	return &configlog.State{District: name, Parser: &parser}
 }
 
-// put caches a register unless a longer one is cached, and returns the longer of the two. generation is that of the
-// cache when the caller began to read or write.
+// put caches a district's configuration and returns it. If the cache already has a configuration that is at least as
+// new, put returns the cached one instead.
+//
+// The generation argument is the value that rs.cacheGeneration had before the caller accessed the store. If the cache
+// has been cleared since then, put returns the given configuration without caching it.
 func (rs *ConfigLogs) put(next *configlog.State, generation int) *configlog.State {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 
-	// The cache was cleared meanwhile, so next may belong to a history that the database has lost.
+	// The database may have been rolled back, so next may contain records that no longer exist.
 	if rs.cacheGeneration != generation {
 		return next
 	}
@@ -158,14 +176,17 @@ func (rs *ConfigLogs) put(next *configlog.State, generation int) *configlog.Stat
 	return next
 }
 
-// AllCached returns the registers that are cached now.
+// AllCached returns the configurations that are currently cached, in a new map keyed by district.
 func (rs *ConfigLogs) AllCached() map[string]*configlog.State {
 	rs.mu.RLock()
 	defer rs.mu.RUnlock()
 	return maps.Clone(rs.known)
 }
 
-// StartFrom fills an unused cache with a copy of another, whose store has the beginnings of the same registers.
+// StartFrom copies the contents of another cache into rs. A dry run uses it to start from the live engine's cache,
+// instead of rereading every district's configuration.
+//
+// Call StartFrom before rs is used. Both caches must read from the same underlying database.
 func (rs *ConfigLogs) StartFrom(other *ConfigLogs) {
 	other.mu.RLock()
 	defer other.mu.RUnlock()
@@ -173,7 +194,8 @@ func (rs *ConfigLogs) StartFrom(other *ConfigLogs) {
 	rs.metadata = maps.Clone(other.metadata)
 }
 
-// ClearCache drops all registers and metadata. A read that is under way starts over.
+// ClearCache empties the cache. It is called when the database may have been rolled back. Any read of a configuration
+// log that is in progress starts again.
 func (rs *ConfigLogs) ClearCache() {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
@@ -182,14 +204,15 @@ func (rs *ConfigLogs) ClearCache() {
 	rs.cacheGeneration++
 }
 
-// Cached returns the cached register of a district, or nil. It asks no store.
+// Cached returns the cached configuration of the named district, or nil if there is none. It does not access the store.
 func (rs *ConfigLogs) Cached(name string) *configlog.State {
 	rs.mu.RLock()
 	defer rs.mu.RUnlock()
 	return rs.known[name]
 }
 
-// Records reads the records of a register after a position. An unknown district has none.
+// Records reads and decodes the records of the named district's configuration log that come after the given position.
+// Pass 0 to read the whole log. It bypasses the cache, and returns nil for an unknown district.
 func (rs *ConfigLogs) Records(ctx context.Context, name string, after int64) ([]configlog.Record, error) {
 	var records []configlog.Record
 	for rec, err := range rs.store.ConfigLog(ctx, name, after) {
@@ -205,14 +228,17 @@ func (rs *ConfigLogs) Records(ctx context.Context, name string, after int64) ([]
 	return records, nil
 }
 
-// Append appends records to the register that ends at state, and returns the new state. It fails with
-// store.ErrConflict if someone else has appended meanwhile. If rs has the store's [CacheTTL], a query that begins after
-// a successful Append has returned sees the records, on whichever node it runs.
+// Append adds records to a district's configuration log, and returns the resulting configuration. The state argument is
+// the configuration on which the records are based. Append returns store.ErrConflict if the log has grown since state
+// was read.
+//
+// Before returning, Append waits for the cached copies on other nodes to expire; see [CacheTTL]. A query that begins
+// afterwards therefore sees the new records on any node.
 func (rs *ConfigLogs) Append(
 	ctx context.Context, state *configlog.State, records []configlog.Record,
 ) (_ *configlog.State, err error) {
-	// Wait until Recent has to read the register again on every node; see CacheTTL. Nobody has a copy of an empty
-	// register, and after a conflict nothing was changed. Another error may have left the records stored.
+	// Wait until Recent has to reread the log on every node. No wait is needed for a new district, which nobody has
+	// cached, or after a conflict, which changed nothing. After any other error, the records may have been stored.
 	defer func() {
 		if state.Position > 0 && !errors.Is(err, store.ErrConflict) {
 			time.Sleep(rs.ttl)
@@ -227,7 +253,7 @@ func (rs *ConfigLogs) Append(
 
 	err = rs.store.Append(ctx, state.District, state.Position, rows)
 	if errors.Is(err, store.ErrUnavailable) {
-		// The outcome is unknown: the records may have been stored.
+		// The outcome is unknown, so check whether the records were stored after all.
 		if latest, ok := rs.endsWith(ctx, state.District, &records[len(records)-1]); ok {
 			return latest, nil
 		}
@@ -243,7 +269,9 @@ func (rs *ConfigLogs) Append(
 	return rs.put(next, generation), nil
 }
 
-// endsWith reads the register of a district, and reports whether it could be read and ends with a record.
+// endsWith rereads the named district's configuration, and reports whether its log ends with the given record.
+// [ConfigLogs.Append] uses it to find out whether a write with an unknown outcome succeeded. It returns false if the
+// read fails.
 func (rs *ConfigLogs) endsWith(ctx context.Context, name string, last *configlog.Record) (*configlog.State, bool) {
 	latest, err := rs.Refresh(ctx, name)
 	if err != nil {
@@ -252,8 +280,9 @@ func (rs *ConfigLogs) endsWith(ctx context.Context, name string, last *configlog
 	return latest, latest.Position >= last.Position && latest.Head == last.Hash
 }
 
-// AfterLastRecord returns now, or one tick later if the register's last change has that
-// very instant. A record counts only after its instant.
+// AfterLastRecord adjusts a time so that a lookup in a district's configuration sees the latest change. A change takes
+// effect only after its own timestamp, so a lookup at exactly that timestamp would miss it. If the given time equals
+// the timestamp of the last change, AfterLastRecord adds one microsecond. Otherwise it returns the time unchanged.
 func AfterLastRecord(s *configlog.State, now time.Time) time.Time {
 	if now.Equal(s.ChangedAt) {
 		return now.Add(calendar.Tick)
@@ -261,8 +290,9 @@ func AfterLastRecord(s *configlog.State, now time.Time) time.Time {
 	return now
 }
 
-// HasLeft reports whether a district is closed here. It reads the store only if the register is not cached, or is
-// cached as closed. It reports false if the register cannot be read.
+// HasLeft reports whether a district has been relocated to another database, and is therefore closed in this one. It
+// returns false if the district's configuration cannot be read. A false result may come from the cache, but a true
+// result is always confirmed with the store.
 func (rs *ConfigLogs) HasLeft(ctx context.Context, district string) bool {
 	cached, err := rs.Get(ctx, district)
 	if err != nil {
@@ -272,7 +302,7 @@ func (rs *ConfigLogs) HasLeft(ctx context.Context, district string) bool {
 		return false
 	}
 
-	// The district may have been reopened since its register was cached.
+	// The district may have been reopened since it was cached.
 	latest, err := rs.Refresh(ctx, district)
 	if err != nil {
 		return false

@@ -10,12 +10,17 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// ConfigLogReader returns the register of a district. It is [Registers.Refresh] if a commit will rest on the result, and
-// [Registers.Recent] in a query.
+// ConfigLogReader is a function that returns a district's configuration. Use [ConfigLogs.Refresh] if a commit will
+// depend on the result. Use [ConfigLogs.Recent], which may return a slightly older result, for a query.
 type ConfigLogReader func(ctx context.Context, district string) (*configlog.State, error)
 
-// ConsentedFrom returns the first instant, not before from, at which the asked district consents to the lineage of
-// another. It returns zero if there is no such instant yet.
+// ConsentedFrom finds out when one district starts to accept child cases from another. A district takes work only from
+// districts to which it has consented, either explicitly or by being linked to them through a province or a merger.
+// ConsentedFrom returns the earliest time at which there is such consent, or the zero time if there is none.
+//
+// The asked argument is the receiving district's configuration. The asker argument names the sending district. The from
+// argument is the time at which the search starts. If the sender has been merged with other districts, consent for any
+// of them counts.
 func (read ConfigLogReader) ConsentedFrom(
 	ctx context.Context, asked *configlog.State, asker string, from time.Time,
 ) (time.Time, error) {
@@ -32,13 +37,18 @@ func (read ConfigLogReader) ConsentedFrom(
 		if asked.Timeline.At(at).ConsentsTo(lineage.District, lineage.Timeline.At(at)) {
 			return at, nil
 		}
-		// The answer can change only when one of these registers does, so only those instants are tried.
+		// The answer can change only when one of these configurations changes, so skip ahead to the next change.
 		at = afterNextChange(at, asked, own, lineage)
 	}
 	return time.Time{}, nil
 }
 
-// AskersOf returns the askers of a child that a case of the district parent requests, and that opens at an instant.
+// AskersOf returns the officers who must not answer a request for an opinion, because they asked for it themselves. The
+// req argument describes the child case that gives the opinion. The parent argument names the district of the
+// requesting case.
+//
+// Officer ids are local to a district, so the result includes only officers of the district that is asked. Districts
+// that have been merged with it by the given time count as part of it.
 func (read ConfigLogReader) AskersOf(
 	ctx context.Context, parent string, req *journal.ChildRequest, at time.Time,
 ) ([]string, error) {
@@ -57,8 +67,11 @@ func (read ConfigLogReader) AskersOf(
 	return req.AskersIn(append(lineage.Timeline.At(at).Continues(), lineage.District), parent), nil
 }
 
-// lineageAt returns the register of the district that continues another at an instant, which names the whole lineage.
-// It returns own if there is no such district, or if that one is kept in another database.
+// lineageAt returns the configuration of a district's successor at the given time. A successor is a district that has
+// taken over other districts, as in a merger, and its configuration lists all of them.
+//
+// The own argument is the original district's configuration. It is returned unchanged if there is no successor, or if
+// the successor is in another database.
 func (read ConfigLogReader) lineageAt(ctx context.Context, own *configlog.State, at time.Time) (*configlog.State, error) {
 	successor := own.Timeline.At(at).ContinuedBy()
 	if successor == "" {
@@ -72,7 +85,10 @@ func (read ConfigLogReader) lineageAt(ctx context.Context, own *configlog.State,
 	return state, err
 }
 
-// afterNextChange returns the first instant after at from which any of the registers says something else, or zero.
+// afterNextChange returns the next time at which a change to staff or units takes effect in any of the given districts.
+// The search starts at the given time. It returns the zero time if there are no more changes.
+//
+// A change takes effect one tick (a microsecond) after its timestamp, and the result includes that tick.
 func afterNextChange(at time.Time, configLogs ...*configlog.State) (first time.Time) {
 	for _, state := range configLogs {
 		next := state.Timeline.NextChange(at)

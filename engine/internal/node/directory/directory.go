@@ -1,12 +1,14 @@
-// Package directory knows the districts of a store, and reads them so that one district's trouble stays its own.
+// Package directory lists the districts (tenants) in a store and caches their configuration, for commands, queries and
+// background work. It isolates failures: if one district times out, a read across districts returns the others and
+// reports which district is missing.
 //
-//   - [Directory] lists the districts and their hosts, and remembers which have timed out. Whatever reads many
-//     districts goes through [Gather], which returns what it could read and names the rest in a [MissingError].
-//   - [Registers] caches the register of each district, and appends to it.
-//   - [Districts] says where the logs of districts end, and reads their metadata, so that a question about many
-//     districts needs none of their registers.
+//   - [Directory] lists the districts and their database hosts, and remembers which districts have timed out. Reads of
+//     many districts go through [Gather], which names the unreadable districts in a [MissingError].
+//   - [ConfigLogs] caches each district's configuration log, and appends to it.
+//   - [Districts] reads where each district's logs end. It also reads small summaries of the configurations, so that a
+//     query across districts need not load every configuration log.
 //
-// It reads no case. What a change of a register may contain is decided in package register.
+// The package reads no cases. The rules for a valid configuration change are in package configlog.
 package directory
 
 import (
@@ -24,26 +26,28 @@ import (
 )
 
 const (
-	// splitAfter is how long a read of several districts may take before they are also read one by one.
+	// splitAfter is how long a combined read of several districts may take before the districts are also read
+	// separately.
 	splitAfter = 200 * time.Millisecond
-	// maxAsked is how many districts of a host are read one by one at a time. If that many have
-	// failed and none has answered, the host is down.
+	// maxAsked is how many districts of one database host are read concurrently when they are read separately. If the
+	// first maxAsked reads all fail, the host is considered down.
 	maxAsked = 4
-	// unreachableMemory is how long nobody waits again for a district that has timed out.
+	// unreachableMemory is how long a district that has timed out is reported as unreachable without being tried again.
 	unreachableMemory = 10 * time.Second
 )
 
-// errUnreachable is the error of a district that has timed out.
+// errUnreachable is the error for a district whose read has timed out.
 var errUnreachable = fmt.Errorf("%w: no answer within %s", store.ErrUnavailable, concurrent.Timeout)
 
-// hasTimedOut reports whether err means that the very district that was read has timed out.
+// hasTimedOut reports whether err, the result of reading one district, means that this district itself timed out.
 func hasTimedOut(err error) bool {
 	return err == errUnreachable //nolint:errorlint // a *MissingError that wraps it may be about another district
 }
 
-// MissingError reports that some districts could not be read, while others could.
+// MissingError reports that some districts could not be read. The results for any other districts are still valid, so
+// the caller may continue without the missing districts.
 type MissingError struct {
-	// Districts are sorted. Cause is the error of the first.
+	// Districts holds the sorted names of the missing districts. Cause is the error for the first of them.
 	Districts []string
 	Cause     error
 }
@@ -55,10 +59,12 @@ func (e *MissingError) Error() string {
 
 func (e *MissingError) Unwrap() error { return e.Cause }
 
-// Unreachable returns the *MissingError of a district that is known not to answer.
+// Unreachable returns a *MissingError that reports a timeout for the given district. Use it to fail quickly when the
+// district's database host is already known to be down.
 func Unreachable(district string) error { return &MissingError{[]string{district}, errUnreachable} }
 
-// Missing returns the districts that a *MissingError names, or else the error.
+// Missing separates a partial failure from a complete failure. If err is a *MissingError, it returns the names of the
+// unreadable districts and a nil error. Otherwise it returns err unchanged.
 func Missing(err error) ([]string, error) {
 	if missing, ok := errors.AsType[*MissingError](err); ok {
 		return missing.Districts, nil
@@ -66,23 +72,24 @@ func Missing(err error) ([]string, error) {
 	return nil, err
 }
 
-// Directory knows which districts there are, where they are kept, and which of them have lately
-// been unreachable. It is safe for concurrent use.
+// Directory lists the districts in a store. It remembers which database host has each district, and which districts
+// have recently timed out. It is safe for concurrent use.
 type Directory struct {
 	store store.Store
 
 	mu            sync.Mutex
-	hosts         map[string]string    // by district, as last listed; only those with a host
-	unreachableAt map[string]time.Time // by district
-	names         []string             // as last listed; nil before that
+	hosts         map[string]string    // district → host, as last listed; empty for a single-host store
+	unreachableAt map[string]time.Time // district → time of its last timeout
+	names         []string             // as last listed; nil before the first listing
 }
 
-// New returns the directory of a store.
+// New returns a Directory for the districts in s. It does not access the store.
 func New(s store.Store) *Directory {
 	return &Directory{store: s, unreachableAt: map[string]time.Time{}}
 }
 
-// StartFrom gives an unused directory a copy of what another knows, so that it waits for no district that is down.
+// StartFrom copies another directory's districts, hosts and recent timeouts into d, so that d does not wait for
+// districts that are already known to be down. Call it before d is used.
 func (d *Directory) StartFrom(other *Directory) {
 	other.mu.Lock()
 	defer other.mu.Unlock()
@@ -91,16 +98,16 @@ func (d *Directory) StartFrom(other *Directory) {
 	d.unreachableAt = maps.Clone(other.unreachableAt)
 }
 
-// Names returns the sorted names of all districts, without asking any. It may list one that does not exist, because
-// its first record was never stored.
+// Names returns the sorted names of all districts. It reads only the store's index of districts, not the districts
+// themselves. The result may include a district whose creation failed before its first record was stored.
 func (d *Directory) Names(ctx context.Context) ([]string, error) {
 	listings, err := d.store.Directory(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	// The hosts are remembered on the way, so that [Gather] can group districts without asking the store. A store on
-	// one machine names no host, and the map then stays empty.
+	// Also remember the hosts, so that [Gather] can group districts without accessing the store. A store on one machine
+	// names no hosts, so the map stays empty.
 	names := make([]string, len(listings))
 	hosts := map[string]string{}
 	for i, listing := range listings {
@@ -117,21 +124,24 @@ func (d *Directory) Names(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
-// LastNames returns the districts as they were last listed. It asks no store. The caller must not change the slice.
+// LastNames returns the names of all districts from the most recent listing, without accessing the store. The caller
+// must not modify the result.
 func (d *Directory) LastNames() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.names
 }
 
-// isOneHealthyMachine reports whether the store is known to keep all districts on one machine, and none has timed out.
+// isOneHealthyMachine reports whether all districts are on one database host and none is marked as timed out. They can
+// then be read in a single call. It returns false until the districts have been listed.
 func (d *Directory) isOneHealthyMachine() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return len(d.names) > 0 && len(d.hosts) == 0 && len(d.unreachableAt) == 0
 }
 
-// setNames records the districts of a store that has one machine.
+// setNames replaces the cached list of district names after all districts have been read. It does not record their
+// database hosts, so use it only if the store has a single host.
 func (d *Directory) setNames(all []store.District) {
 	names := make([]string, len(all))
 	for i := range all {
@@ -143,14 +153,16 @@ func (d *Directory) setNames(all []store.District) {
 	d.names = names
 }
 
-// Host returns the machine that keeps a district, or "" if the store has only one.
+// Host returns the database host that stores the named district, as of the last listing. It returns "" if the store has
+// only one machine, or if the district is unknown.
 func (d *Directory) Host(name string) string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.hosts[name]
 }
 
-// group returns districts by their host, apart from those that are unreachable.
+// group groups the named districts by their database host. Districts that have timed out recently are left out, and are
+// returned in unreachable instead. For a store on one machine, the only key is "".
 func (d *Directory) group(names []string) (byHost map[string][]string, unreachable []string) {
 	byHost = map[string][]string{}
 	d.mu.Lock()
@@ -167,7 +179,8 @@ func (d *Directory) group(names []string) (byHost map[string][]string, unreachab
 	return byHost, unreachable
 }
 
-// setUnreachable records whether districts are unreachable.
+// setUnreachable marks the named districts as having just timed out, or clears that mark if isUnreachable is false.
+// [Ask] and [Gather] skip a marked district for a while, instead of waiting for it again.
 func (d *Directory) setUnreachable(isUnreachable bool, names ...string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -181,9 +194,13 @@ func (d *Directory) setUnreachable(isUnreachable bool, names ...string) {
 	}
 }
 
-// Probe asks one unreachable district of each host, and lets the result stand for the others. So a
-// running node finds out that they are back, and renews the mark that spares requests a wait for those that are not.
-// The results are always false and nil; they are there because the scheduler runs Probe as a job.
+// Probe checks whether unreachable districts are responding again. A district is marked as unreachable when a read of
+// it times out, and requests then skip it.
+//
+// Probe reads one marked district on each database host. If that read times out too, it renews the marks of that host's
+// districts. Otherwise it clears them.
+//
+// Probe always returns false and nil. It has these results so that the scheduler can run it as a periodic job.
 func (d *Directory) Probe(ctx context.Context) (again bool, err error) {
 	byHost := map[string][]string{}
 	d.mu.Lock()
@@ -200,7 +217,7 @@ func (d *Directory) Probe(ctx context.Context) (again bool, err error) {
 	for _, names := range byHost {
 		probes.Go(func() {
 			result := readWithTimeout(ctx, names[0], read)
-			// The mark only spares callers a wait, so a prompt error clears it just as an answer does.
+			// The mark exists only to save callers from waiting, so even a quick error clears it.
 			d.setUnreachable(hasTimedOut(result.err), names...)
 		})
 	}

@@ -12,17 +12,19 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Read reads something of one district or of several. It may be called concurrently, for the same
-// district too, and may still run when its result is no longer wanted.
+// Read is a function that reads some data for the named districts, for use with [Gather] and [Ask]. It must be safe for
+// concurrent calls, even for the same district. A slow call may be abandoned, and so may still be running after Gather
+// or Ask has returned.
 type Read[T any] func(ctx context.Context, names []string) (T, error)
 
-// reply is the result of a Read.
+// reply holds the results of one call to a [Read] function.
 type reply[T any] struct {
 	value T
 	err   error
 }
 
-// start calls read in a goroutine, which ends even if nobody receives the reply.
+// start calls read in a new goroutine, and returns a channel that receives the result. The channel is buffered, so the
+// caller may abandon it without leaking the goroutine.
 func (read Read[T]) start(ctx context.Context, names []string) <-chan reply[T] {
 	done := make(chan reply[T], 1)
 	go func() {
@@ -32,7 +34,8 @@ func (read Read[T]) start(ctx context.Context, names []string) <-chan reply[T] {
 	return done
 }
 
-// readWithTimeout reads one district, or fails with errUnreachable.
+// readWithTimeout calls read for one district. If that takes longer than concurrent.Timeout, it cancels the call and
+// returns a reply whose error is errUnreachable.
 func readWithTimeout[T any](ctx context.Context, name string, read Read[T]) reply[T] {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -44,17 +47,18 @@ func readWithTimeout[T any](ctx context.Context, name string, read Read[T]) repl
 	}
 }
 
-// ReadInTime reads a district, and fails with store.ErrUnavailable if that takes more than a second. Unlike [Ask], it
-// asks even a district that has timed out lately, and remembers nothing.
+// ReadInTime calls read for one district, and returns store.ErrUnavailable if that takes more than a second. Unlike
+// [Ask], it does not skip a district that has timed out recently, and does not record a new timeout.
 func ReadInTime[T any](ctx context.Context, name string, read Read[T]) (T, error) {
 	r := readWithTimeout(ctx, name, read)
 	return r.value, r.err
 }
 
-// Ask reads a district for work that can go on without it. If the district fails, or does not
-// answer within a second, the error is a *MissingError, unless ctx has ended.
+// Ask calls read for one district, on behalf of a caller that can continue without the result. If the read fails or
+// takes more than a second, Ask returns a *MissingError. If ctx is done, the error is returned without that wrapper.
+//
+// Timeouts are recorded in d. For a district that has timed out recently, Ask fails immediately.
 func Ask[T any](ctx context.Context, d *Directory, name string, read Read[T]) (T, error) {
-	// A district that has timed out lately is not waited for again.
 	result := reply[T]{err: errUnreachable}
 	if _, unreachable := d.group([]string{name}); len(unreachable) == 0 {
 		result = readWithTimeout(ctx, name, read)
@@ -64,19 +68,20 @@ func Ask[T any](ctx context.Context, d *Directory, name string, read Read[T]) (T
 	if result.err == nil {
 		return result.value, nil
 	}
-	if ctx.Err() != nil { // the caller has given up, so the district is not to blame
+	if ctx.Err() != nil { // the caller cancelled, so the district may be healthy
 		return result.value, result.err
 	}
 	return result.value, &MissingError{Districts: []string{name}, Cause: result.err}
 }
 
-// Gather reads districts so that the trouble of some does not keep the others from being read. It
-// returns, in no order, the results of reads that together cover each district once. As a rule
-// there is one for each host. If some districts fail, or do not answer in time, it returns
-// the results of the others with a *MissingError. If none answers, or if one fails and ctx has ended, it returns only
-// the error of one.
+// Gather calls read for the named districts, so that a slow or failing district does not block the others. It makes one
+// call per database host. If that call fails or is slow, it makes one call for each of the host's districts. It returns
+// the results of the successful calls, in no particular order. No district appears in more than one result.
+//
+// If some districts fail or time out, Gather returns the other results with a *MissingError. If all districts fail, or
+// if any fails and ctx is done, it returns no results and one district's error.
 func Gather[T any](ctx context.Context, dir *Directory, names []string, read Read[T]) ([]T, error) {
-	// A single district can hold up no other, so it gets no timeout.
+	// A single district cannot delay any other, so it needs no timeout.
 	if len(names) == 1 {
 		value, err := read(ctx, names)
 		if err != nil {
@@ -92,13 +97,14 @@ func Gather[T any](ctx context.Context, dir *Directory, names []string, read Rea
 	}
 
 	all := gathered[T]{failed: map[string]error{}}
-	all.fail(errUnreachable, unreachable...) // they have timed out lately, and are not waited for again
+	all.fail(errUnreachable, unreachable...) // these timed out recently, so do not wait for them again
 	for range byHost {
 		ofHost := <-results
 		all.values = append(all.values, ofHost.values...)
 		for name, err := range ofHost.failed {
 			all.fail(err, name)
-			// The mark spares later callers a wait, so only a timeout sets it, and not a prompt error.
+			// Later callers skip a district that is marked as unreachable, to avoid waiting for it. So mark it only
+			// after a timeout, and not after a quick error.
 			dir.setUnreachable(hasTimedOut(err), name)
 		}
 	}
@@ -108,15 +114,16 @@ func Gather[T any](ctx context.Context, dir *Directory, names []string, read Rea
 
 	missing := slices.Sorted(maps.Keys(all.failed))
 	cause := all.failed[missing[0]]
-	// A *MissingError invites the caller to go on with a part. Without any result there is no such part, and once ctx
-	// has ended the failures may be the caller's doing and not the districts'.
+	// A *MissingError tells the caller to continue with a partial result. Do not return one if there is no result, or
+	// if the failures may be due to ctx being done.
 	if len(all.values) == 0 || ctx.Err() != nil {
 		return nil, cause
 	}
 	return all.values, &MissingError{Districts: missing, Cause: cause}
 }
 
-// gathered is what has been read of some districts, and why the others were not.
+// gathered holds the outcome of reading several districts: the results of the successful reads, and the error for each
+// district that failed.
 type gathered[T any] struct {
 	values []T
 	failed map[string]error
@@ -128,18 +135,21 @@ func (g *gathered[T]) fail(err error, names ...string) {
 	}
 }
 
-// readHost reads the districts of a host in one call. If that fails or takes long, it also reads them one by one, and
-// takes whichever succeeds first. For a named host it takes the results of the single districts even if all have
-// failed, so that the other hosts need not wait. host is "" if the store has only one machine.
+// readHost reads the named districts, which are all on one database host. It first tries one combined call for all of
+// them. If that call fails or is slow, it also reads each district separately, and uses whichever approach succeeds
+// first.
+//
+// If all the separate reads fail, readHost stops waiting for the combined call, so that the results of other hosts are
+// not delayed. If the store has only one host, the host argument is "", and readHost keeps waiting.
 func readHost[T any](ctx context.Context, host string, names []string, read Read[T]) gathered[T] {
-	if len(names) == 1 { // the joint call would be the same read, but without a timeout
+	if len(names) == 1 { // the combined call would be the same read, but without a timeout
 		return readEach(ctx, host, names, read)
 	}
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	// Each channel is set to nil once it has served, which takes it out of the select.
+	// Each channel is set to nil once it has been used, which disables its case in the select.
 	together := read.start(ctx, names)
 	split := time.After(splitAfter)
 	apart := make(chan gathered[T], 1)
@@ -157,12 +167,12 @@ func readHost[T any](ctx context.Context, host string, names []string, read Read
 			if len(oneByOne.values) > 0 || host != "" {
 				return oneByOne
 			}
-			// The store's only machine may be slow as a whole. There is nobody to serve instead,
-			// so go on waiting for the joint call, unless it has failed already.
+			// The store's only machine may just be slow. There are no other hosts whose results would be delayed, so
+			// keep waiting for the combined call, unless it has already failed.
 			apart = nil
 		}
 
-		// The first time here, the joint call has failed or is slow.
+		// The combined call has failed or is slow, so start the separate reads, but only once.
 		if split != nil {
 			split = nil
 			go func(done chan<- gathered[T]) { done <- readEach(ctx, host, names, read) }(apart)
@@ -171,14 +181,18 @@ func readHost[T any](ctx context.Context, host string, names []string, read Read
 	return oneByOne
 }
 
-// readEach reads the districts of a host one by one.
+// readEach reads the named districts of one database host, with a separate call and timeout for each district. If the
+// first few reads all fail, it assumes that the host is down. It then fails the remaining districts without trying
+// them, so that the results of other hosts are not delayed.
+//
+// The host argument is "" if the store has only one host. There are then no other results to delay, so every district
+// is tried.
 func readEach[T any](ctx context.Context, host string, names []string, read Read[T]) gathered[T] {
 	all := gathered[T]{failed: map[string]error{}}
 	split := min(len(names), maxAsked)
 	first := names[:split]
 	rest := names[split:]
 
-	// If none of the first few answers, a named host is taken to be down, and the rest are not waited for.
 	all.readConcurrently(ctx, first, read)
 	if len(all.values) == 0 && host != "" {
 		all.fail(all.failed[names[0]], rest...)
@@ -189,7 +203,8 @@ func readEach[T any](ctx context.Context, host string, names []string, read Read
 	return all
 }
 
-// readConcurrently reads each district in a call of its own, maxAsked at a time, and adds the results to g.
+// readConcurrently calls read once for each named district, with a timeout, and adds the results and errors to g. It
+// runs up to maxAsked calls at a time.
 func (g *gathered[T]) readConcurrently(ctx context.Context, names []string, read Read[T]) {
 	var mu sync.Mutex
 	concurrent.Each(len(names), maxAsked, func(i int) {
@@ -208,7 +223,8 @@ func (g *gathered[T]) readConcurrently(ctx context.Context, names []string, read
 	})
 }
 
-// unavailable returns the store's error for a context that has ended, or nil.
+// unavailable returns nil while ctx is active. Once ctx is done, it returns ctx.Err() wrapped in store.ErrUnavailable,
+// as a store call would.
 func unavailable(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)

@@ -15,16 +15,19 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// FewDistricts is the most districts of which something is read with a call for each, where one call for
-// all would do too.
+// FewDistricts is the threshold for bulk reads. Up to this many districts are read with one call each. For more
+// districts, a single call that covers all districts is used where one exists.
 const FewDistricts = 16
 
-// ListMetadata returns the metadata of districts in their order, each as of the district's Register position or a later
-// one. It adds no register to the cache, and reads one only if neither the cached nor the stored metadata will do. With
-// an error it returns those that it could read.
+// ListMetadata returns the metadata (a small summary of the configuration) of each given district, in the same order.
+// Each result is at least as new as the district's ConfigLog position. If some districts cannot be read, it returns the
+// others together with an error.
+//
+// It suits queries across many districts, because it reads a full configuration log only if the saved metadata is
+// missing or out of date.
 func (ds *Districts) ListMetadata(ctx context.Context, districts []store.District) ([]*configlog.Metadata, error) {
-	// One call that fills the cache is cheaper than many single reads. It fetches the items of every district, though,
-	// which does not pay for a few.
+	// One bulk read is cheaper than many single reads. But it fetches the metadata of every district, which is wasteful
+	// if only a few are needed.
 	if len(ds.configLogs.withStaleMetadata(districts)) > FewDistricts {
 		ds.readAllMetadata(ctx, districts)
 	}
@@ -35,7 +38,7 @@ func (ds *Districts) ListMetadata(ctx context.Context, districts []store.Distric
 		meta, err := ds.Metadata(ctx, district)
 		if err != nil {
 			errs.Add(err)
-			// One district's failure must not hide the others, but after ctx has ended their reads would fail too.
+			// One district's failure must not hide the others. But once ctx is done, their reads would fail too.
 			if ctx.Err() != nil {
 				break
 			}
@@ -46,11 +49,12 @@ func (ds *Districts) ListMetadata(ctx context.Context, districts []store.Distric
 	return all, errs.Join()
 }
 
-// readAllMetadata caches the stored metadata of districts with one call. It ignores a failure, because ListMetadata
-// reads whatever is still missing one by one.
+// readAllMetadata fills the cache with the metadata (configuration summaries) of the given districts, using a single
+// store call. It is only an optimisation, so it ignores errors: [Districts.ListMetadata] then reads any missing
+// districts separately.
 func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.District) {
-	// The first requests of a new node all come here. One of them reads, and the others then
-	// find the metadata cached.
+	// Just after startup, many requests get here at once. Let only one of them read; the others then find the metadata
+	// in the cache.
 	select {
 	case ds.configLogs.bulkRead <- struct{}{}:
 		defer func() { <-ds.configLogs.bulkRead }()
@@ -60,16 +64,16 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 
 	generation := ds.configLogs.currentCacheGeneration()
 	wanted := ds.configLogs.withStaleMetadata(districts)
-	if len(wanted) <= FewDistricts { // another caller has filled the cache since ListMetadata looked
+	if len(wanted) <= FewDistricts { // another caller has filled the cache meanwhile
 		return
 	}
 
-	// The district "" stands for all. Ask limits the wait, so that a host which is down does not hold up the list.
+	// The district "" means all districts. Ask limits the wait, in case a database host is down.
 	items, _ := Ask(ctx, ds.directory, "", func(ctx context.Context, _ []string) ([]store.Item, error) {
 		return kv.Metadata.Items(ctx, ds.store, "")
 	})
 
-	// A store may have many districts, and requests are waiting, so the decoding is spread over the CPUs.
+	// There may be many districts, and requests are waiting, so decode on all CPUs.
 	var decoding sync.WaitGroup
 	itemsPerCPU := 1 + len(items)/runtime.GOMAXPROCS(0)
 	for chunk := range slices.Chunk(items, itemsPerCPU) {
@@ -84,8 +88,9 @@ func (ds *Districts) readAllMetadata(ctx context.Context, districts []store.Dist
 	decoding.Wait()
 }
 
-// Metadata returns the metadata of a district: the cached or the stored one if it is up to date, or else that of its
-// register.
+// Metadata returns a small summary of a district's configuration, at least as new as the position district.ConfigLog.
+// It uses the cached or stored summary if that is up to date, and otherwise computes it from the configuration log. The
+// result is cached and must not be modified.
 func (ds *Districts) Metadata(ctx context.Context, district store.District) (*configlog.Metadata, error) {
 	if meta := ds.configLogs.cachedMetadata(district.Name); meta != nil && meta.Position >= district.ConfigLog {
 		return meta, nil
@@ -110,8 +115,9 @@ func (ds *Districts) Metadata(ctx context.Context, district store.District) (*co
 	return meta, nil
 }
 
-// decodeMetadata returns the metadata in an item. It returns nil if the item is missing or unreadable, or is not of the
-// district's current register.
+// decodeMetadata parses the stored JSON summary of a district's configuration. It returns nil if the value is empty or
+// invalid, or belongs to another district. It also returns nil if the summary was made at a different position in the
+// configuration log than district.ConfigLog.
 func decodeMetadata(value []byte, district store.District) *configlog.Metadata {
 	var meta configlog.Metadata
 	if err := json.Unmarshal(value, &meta); err != nil {
@@ -121,8 +127,8 @@ func decodeMetadata(value []byte, district store.District) *configlog.Metadata {
 		return nil
 	}
 
-	// The metadata of every district stays in memory. So drop the spare capacity, and share the
-	// names of procedures, which are much the same in all districts.
+	// Every district's metadata stays in memory. To save space, drop the slice's spare capacity and intern the
+	// procedure names, which most districts share.
 	meta.Runs = slices.Clone(meta.Runs)
 	for i := range meta.Runs {
 		meta.Runs[i].Name = unique.Make(meta.Runs[i].Name).Value()
@@ -130,25 +136,29 @@ func decodeMetadata(value []byte, district store.District) *configlog.Metadata {
 	return &meta
 }
 
-// SaveMetadata stores the metadata of a register, unless it is there with its logins. A failure only costs time,
-// because the register is then read in its place.
+// SaveMetadata stores the metadata of a district: a small summary of its configuration. Queries across districts read
+// the metadata instead of each full configuration log. The metadata includes hashes of the officers' logins, so that
+// sign-in can find an officer's district. SaveMetadata does nothing if complete, current metadata is already stored.
+//
+// Errors are ignored, because readers fall back on the configuration log.
 func (ds *Districts) SaveMetadata(ctx context.Context, state *configlog.State) {
-	// An item that cannot be read is treated like a missing one, and is written anew.
+	// Treat an unreadable item as missing, and write it again.
 	old, _ := kv.Metadata.Bytes(ctx, ds.store, state.District, "")
 	stored := decodeMetadata(old, store.District{Name: state.District, ConfigLog: state.Position})
-	// Metadata without logins is made again, because the officers' names may have been stored since.
+	// Rebuild metadata that has no logins, because the officers' names may have been stored since.
 	if stored != nil && stored.Logins != nil {
 		return
 	}
 
-	// The logins are not in the register, but in the items with the officers' names.
+	// The logins are stored with the officers' names, outside the configuration log.
 	items, err := kv.Name.Items(ctx, ds.store, state.District)
 	if err != nil {
 		return
 	}
 	names := map[string]configlog.Name{}
 	for _, item := range items {
-		// A name that cannot be decoded is left out. If the register commits to it, SetLogins records no logins.
+		// Skip a name that cannot be decoded. If that leaves an officer without a name, SetLogins leaves the logins
+		// unknown.
 		if name, err := kv.Decode[configlog.Name](item); err == nil {
 			names[item.Name] = name
 		}
@@ -160,18 +170,19 @@ func (ds *Districts) SaveMetadata(ctx context.Context, state *configlog.State) {
 	if err != nil {
 		return
 	}
-	if bytes.Equal(value, old) { // the names still give no logins, so there is nothing new to store
+	if bytes.Equal(value, old) { // the logins are still unknown, so nothing has changed
 		return
 	}
 
-	// Metadata is matched to a register by position alone. If the store has lost the end of this register, as by a
-	// restore, other records will take its positions, so its metadata must not be stored.
+	// Do not store the metadata if a restore has lost the last records of this configuration. New records will reuse
+	// their positions, and readers compare only the position, so they would accept the wrong metadata.
 	if isStored, _ := ds.IsStored(ctx, state); isStored {
 		_ = kv.Metadata.PutBytes(ctx, ds.store, state.District, "", value)
 	}
 }
 
-// LastMetadata returns the metadata of a district as it was last read, or nil. It asks no store.
+// LastMetadata returns the newest summary of the named district's configuration that is available in memory, or nil if
+// there is none. It does not access the store, so it also works while the district is unreachable.
 func (rs *ConfigLogs) LastMetadata(name string) *configlog.Metadata {
 	meta := rs.cachedMetadata(name)
 	state := rs.Cached(name)
@@ -190,7 +201,8 @@ func (rs *ConfigLogs) cachedMetadata(name string) *configlog.Metadata {
 	return rs.metadata[name]
 }
 
-// withStaleMetadata returns those districts whose cached metadata is missing or behind, by name.
+// withStaleMetadata returns the districts whose cached metadata (configuration summary) is missing or older than their
+// ConfigLog position. The result is keyed by district name.
 func (rs *ConfigLogs) withStaleMetadata(districts []store.District) map[string]store.District {
 	behind := map[string]store.District{}
 	for _, district := range districts {
@@ -201,7 +213,9 @@ func (rs *ConfigLogs) withStaleMetadata(districts []store.District) map[string]s
 	return behind
 }
 
-// putMetadata caches metadata that was read in a generation of the cache, unless it is nil or a later one is cached.
+// putMetadata caches a district's metadata (configuration summary), unless meta is nil or the cached metadata is at
+// least as new. The generation argument is rs.cacheGeneration from before meta was read. If the cache has been cleared
+// since then, meta is discarded.
 func (rs *ConfigLogs) putMetadata(generation int, meta *configlog.Metadata) {
 	if meta == nil {
 		return
@@ -210,7 +224,7 @@ func (rs *ConfigLogs) putMetadata(generation int, meta *configlog.Metadata) {
 	rs.mu.Lock()
 	defer rs.mu.Unlock()
 	if generation != rs.cacheGeneration {
-		return // the cache was cleared meanwhile, so meta may be of a lost history
+		return // the database may have been rolled back since meta was read
 	}
 	if cached := rs.metadata[meta.District]; cached == nil || cached.Position < meta.Position {
 		rs.metadata[meta.District] = meta

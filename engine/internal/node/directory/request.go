@@ -11,17 +11,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// configLogTTL is how long a register that was read for a query stays valid for that query.
+// configLogTTL is how long one request may reuse a district's configuration without checking the store again.
 const configLogTTL = time.Second
 
-// configLogCache remembers what one query knows of each register. It is safe for concurrent use.
+// configLogCache is kept in a request's context. It records when the request last checked each district's configuration
+// against the store, so that repeated checks can be skipped. It is safe for concurrent use.
 type configLogCache struct {
 	mu     sync.Mutex
 	readAt map[configLogKey]time.Time
-	pins   []epochPin // only appended to
+	pins   []epochPin // append-only; see PinEpoch
 }
 
-// epochPin is the id of the epoch in which a caller was let in; see PinEpoch.
+// epochPin lets a request notice a database restore that happens while the request is running. A restore begins a new
+// epoch (a generation of a district's data), which signs out all users. The pin holds the id of the epoch in which the
+// request's caller was authenticated. See [ConfigLogs.PinEpoch].
 type epochPin struct {
 	configLogKey
 	epoch string
@@ -46,15 +49,15 @@ func (c *configLogCache) noteRead(k configLogKey) {
 // configLogCacheKey is the context key of a *configLogCache.
 type configLogCacheKey struct{}
 
-// configLogKey identifies a register in one Registers. A query may use several, as of
-// different instants.
+// configLogKey identifies one district in one [ConfigLogs] cache. A query may use several such caches, for views as of
+// different times.
 type configLogKey struct {
 	configLogs *ConfigLogs
 	name       string
 }
 
-// WithConfigLogCache returns a context in which [Registers.Recent] reads each register at
-// most once a second. A context that has such a cache keeps it.
+// WithConfigLogCache returns a context for one request, in which [ConfigLogs.Recent] checks each district's
+// configuration against the store at most once a second. If ctx is already such a context, it is returned unchanged.
 func WithConfigLogCache(ctx context.Context) context.Context {
 	if _, ok := ctx.Value(configLogCacheKey{}).(*configLogCache); ok {
 		return ctx
@@ -62,9 +65,12 @@ func WithConfigLogCache(ctx context.Context) context.Context {
 	return context.WithValue(ctx, configLogCacheKey{}, new(configLogCache))
 }
 
-// PinEpoch records that the caller of a request was let in under a register. In a context from
-// [WithConfigLogCache], a later command then fails with store.ErrUnavailable if an epoch has begun
-// that ends sessions and suspends tokens.
+// PinEpoch keeps a request from committing after a database restore has signed out its user. A restore begins a new
+// epoch (a generation of the district's data). PinEpoch records in ctx the id of the latest epoch that signed users
+// out. Before each commit, [ConfigLogs.CheckPins] checks that the id has not changed.
+//
+// Call PinEpoch with the district configuration that is used to authenticate the user. Only the first call for each
+// district counts. PinEpoch does nothing unless ctx comes from [WithConfigLogCache].
 func (rs *ConfigLogs) PinEpoch(ctx context.Context, state *configlog.State) {
 	cache, ok := ctx.Value(configLogCacheKey{}).(*configLogCache)
 	if !ok {
@@ -80,11 +86,15 @@ func (rs *ConfigLogs) PinEpoch(ctx context.Context, state *configlog.State) {
 	}
 }
 
-// CheckPins fails if an epoch that ends sessions has begun in a district since [Registers.PinEpoch] was called for it.
-// It judges by known, the register on which a decision rests, and by the cached registers of other districts.
+// CheckPins is called before a commit, to check that the request's user is still signed in. It returns
+// store.ErrUnavailable if a database restore, or a similar event, has signed out all users since the user was
+// authenticated.
+//
+// It checks each district that [ConfigLogs.PinEpoch] has recorded in ctx. The known argument is the configuration of
+// the district to which the commit goes. For any other district, the cached configuration is used.
 func (rs *ConfigLogs) CheckPins(ctx context.Context, known *configlog.State) (err error) {
 	cache, ok := ctx.Value(configLogCacheKey{}).(*configLogCache)
-	if !ok { // pins are kept in the cache, so a context without one has none
+	if !ok { // PinEpoch records nothing in such a context
 		return nil
 	}
 
@@ -93,12 +103,11 @@ func (rs *ConfigLogs) CheckPins(ctx context.Context, known *configlog.State) (er
 	cache.mu.Unlock()
 
 	for _, pin := range pins {
-		if pin.configLogs != rs { // the pin is of another node, as in a trial run
+		if pin.configLogs != rs { // the pin belongs to another node in this process
 			continue
 		}
 
-		// The caller may have been let in by another district than that of the case, as when their district has
-		// taken the case over from one that it continues.
+		// The user may have signed in to one district and be working on a case of another, for example after a merger.
 		state := known
 		if pin.name != known.District {
 			state, err = rs.Get(ctx, pin.name)
@@ -113,7 +122,10 @@ func (rs *ConfigLogs) CheckPins(ctx context.Context, known *configlog.State) (er
 	return nil
 }
 
-// Recent is Refresh for queries and other callers that can do with a slightly older state: see [WithConfigLogCache].
+// Recent returns the configuration of the named district, for callers such as queries that can accept a slightly
+// outdated result. Unlike [ConfigLogs.Refresh], it skips reading the store if the district was checked within
+// [CacheTTL]. In a context from [WithConfigLogCache], it also reuses a check that the same request made within the last
+// second.
 func (rs *ConfigLogs) Recent(ctx context.Context, name string) (*configlog.State, error) {
 	cache, ok := ctx.Value(configLogCacheKey{}).(*configLogCache)
 	if !ok {
@@ -133,14 +145,15 @@ func (rs *ConfigLogs) Recent(ctx context.Context, name string) (*configlog.State
 	return state, nil
 }
 
-// refreshIfExpired is Refresh, unless a read began less than ttl ago. It still returns every record whose
-// Append has returned, if that Append waited for ttl.
+// refreshIfExpired returns the configuration of the named district. It uses the cache if its last read of that district
+// began less than rs.ttl ago, and otherwise reads the store. The result still includes every completed change, because
+// [ConfigLogs.Append] waits for the same duration before it returns.
 func (rs *ConfigLogs) refreshIfExpired(ctx context.Context, name string) (*configlog.State, error) {
 	if at, ok := rs.readAt.Load(name); ok && time.Since(at.(time.Time)) < rs.ttl {
 		return rs.Get(ctx, name)
 	}
 
-	// The ttl counts from before the read, which may miss a record that is appended while it runs.
+	// Count the TTL from before the read, because the read may miss a record that is appended while it runs.
 	began := time.Now()
 	state, err := rs.Refresh(ctx, name)
 	if err != nil {
@@ -152,8 +165,11 @@ func (rs *ConfigLogs) refreshIfExpired(ctx context.Context, name string) (*confi
 	return state, nil
 }
 
-// NoteCurrent records for Recent which cached registers are complete, so that the same query need
-// not read them.
+// NoteCurrent lets the current request skip some reads in [ConfigLogs.Recent]. The caller passes districts whose log
+// positions it has just read from the store. If a district's cached configuration has reached that position,
+// NoteCurrent marks it in ctx as up to date.
+//
+// It does nothing unless ctx comes from [WithConfigLogCache].
 func (rs *ConfigLogs) NoteCurrent(ctx context.Context, all []store.District) {
 	cache, ok := ctx.Value(configLogCacheKey{}).(*configLogCache)
 	if !ok {

@@ -20,11 +20,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// beginEpochs begins an epoch in those of the named districts, or of all, that lack it. A district that has left stays
-// closed, unless the cause is Joined or Reopened. reconcileWithLast may correct the cause for a district.
+// beginEpochs records an epoch (a break in history, such as a restore) in each named district, or in all districts if
+// names is nil. It skips the districts that do not need it, such as those that have already recorded the same incident;
+// see [lacksEpoch].
 //
-// While the clock is untrusted, nobody knows which day's numbers to mark. The epochs are then dated at the trusted
-// instant, so that their other effects, such as ending sessions, need not wait. Others follow when it is trusted again.
+// If the system clock is untrusted, beginEpochs does not wait, because an epoch may have to sign out all users. It
+// records provisional epochs with an estimated time. A second round of epochs follows once the clock is trusted,
+// because an epoch needs the right date to keep new case numbers distinct from lost ones.
 func (k *Tracker) beginEpochs(ctx context.Context, db store.Store, epoch configlog.Epoch, names ...string) error {
 	now, isUntrusted, err := k.instantIn(ctx, db)
 	if err != nil {
@@ -35,13 +37,14 @@ func (k *Tracker) beginEpochs(ctx context.Context, db store.Store, epoch configl
 		return err
 	}
 
-	// The restore item stands for the epochs that are to follow, also across a restart.
+	// Save the pending epoch in the store, so that the second round happens even after a restart.
 	if isUntrusted {
 		if err := WriteRestoreItem(ctx, db, epoch); err != nil {
 			return err
 		}
-		// With a constant occasion, lacksEpoch skips the repeated calls that come while the clock stays untrusted, and
-		// reconcileWithLast recognises these epochs later. The item has a random occasion of its own.
+		// Occasion identifies the incident. Give all provisional epochs the same value, so that lacksEpoch skips
+		// repeated calls while the clock stays untrusted, and reconcileWithLast can recognise them later. The pending
+		// epoch that was just saved has its own random Occasion.
 		epoch.Occasion = untrustedClockOccasion
 	}
 
@@ -62,28 +65,32 @@ func (k *Tracker) beginEpochs(ctx context.Context, db store.Store, epoch configl
 		return err
 	}
 
-	// A district that is created later may have to inherit the epoch; see [Keeper.Inherited]. In a store without
-	// districts no epoch has begun, so there is none to inherit.
+	// A district that is created later may have to inherit the epoch; see [Tracker.Inherited]. If there are no
+	// districts, no epoch has begun, so there is nothing to inherit.
 	if len(districts) > 0 {
 		if err := kv.Restore.Put(ctx, db, kv.WholeStore, inheritableItem, true); err != nil {
 			return err
 		}
 	}
 
-	// The restore item stays until every district has an epoch that a trusted clock has dated. It is about the whole
-	// store, so a call for named districts leaves it for the others.
+	// Keep the pending epoch until every district has an epoch with a trusted time. It applies to the whole store, so a
+	// call for only some districts must leave it for the others.
 	if !isUntrusted && names == nil {
 		if err := kv.Restore.Delete(ctx, db, kv.WholeStore, ""); err != nil {
 			return err
 		}
 	}
-	// If the clock was untrusted, the node still owes the epochs that a trusted clock dates.
+	// If the clock was untrusted, FinishOwedRestore must begin the second round later.
 	k.isOwed.Store(isUntrusted)
 	return nil
 }
 
-// lacksEpoch reports whether a district must still begin an epoch. Several nodes may detect the same occasion, and only
-// the first of them begins one.
+// lacksEpoch reports whether a district still needs to record the given epoch (a break in history, such as a restore or
+// failover). Several nodes may detect the same incident, and the epoch's Occasion field identifies that incident. The
+// result is false if the district has already recorded it.
+//
+// A district that has left for another database is closed in this one. It needs no epoch, except one that opens it
+// again.
 func lacksEpoch(state *configlog.State, epoch configlog.Epoch) bool {
 	if state.HasLeft() && !opensDistrict(epoch.Cause) {
 		return false
@@ -92,21 +99,28 @@ func lacksEpoch(state *configlog.State, epoch configlog.Epoch) bool {
 		return state.Epoch().Occasion != epoch.Occasion
 	}
 
-	// A node that has seen a loss overrules one that has not, so a promotion does not count here.
+	// This epoch is not a mere promotion, in which a standby database takes over with no known loss of data. Another
+	// node may have missed the loss, and recorded the same incident as a promotion. That record is not enough, so
+	// compare with LastSignOut, the latest epoch that is not a promotion.
 	return state.LastSignOut().Occasion != epoch.Occasion
 }
 
-// opensDistrict reports whether a cause is one for a district that has left.
+// opensDistrict reports whether an epoch with cause c opens a district that was closed for relocation to another
+// database. That happens when the district arrives there, or when the relocation is called off.
 func opensDistrict(c configlog.Cause) bool { return c == configlog.Joined || c == configlog.Reopened }
 
-// untrustedClockOccasion is the Occasion of an epoch that begins while the clock is in doubt.
+// untrustedClockOccasion is the Occasion (incident id) of a provisional epoch, which begins while the system clock is
+// untrusted.
 const untrustedClockOccasion = "untrusted-clock"
 
-// maxParallelEpochs is in how many districts an epoch is begun at a time.
+// maxParallelEpochs is the largest number of districts in which epochs are recorded concurrently.
 const maxParallelEpochs = 4
 
-// instantIn returns the instant at which to date a record of db. It reads nothing but db, because the
-// node's own store may be closed.
+// instantIn returns the current time, for dating an epoch (a record of a break in history). If the system clock is
+// untrusted, for example after a jump, it returns an estimate and sets isUntrusted.
+//
+// It reads only from db. After the database server has been replaced, the node's usual store is blocked until the epoch
+// has been recorded.
 func (k *Tracker) instantIn(ctx context.Context, db store.Store) (now time.Time, isUntrusted bool, err error) {
 	now, err = k.clock.Of(db).Now(ctx)
 	if untrusted, ok := errors.AsType[*clock.UntrustedClockError](err); ok {
@@ -115,15 +129,19 @@ func (k *Tracker) instantIn(ctx context.Context, db store.Store) (now time.Time,
 	return now, false, err
 }
 
-// Begin begins an epoch in a district, and returns its register. A district that has left does not leave again. The
-// node's caches stay valid.
+// Begin records a new epoch (a break in history) in one district, and returns the district's updated configuration. It
+// is called when the operator declares a loss of data, or relocates the district to another database.
+//
+// A relocation has the cause [configlog.Left]. It is recorded only once, so an interrupted relocation can be run again.
+// Begin does not clear the node's caches.
 func (k *Tracker) Begin(ctx context.Context, district string, cause configlog.Cause) (*configlog.State, error) {
 	now, err := k.clock.Now(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	// A district that is created later may have to inherit the epoch, but [Keeper.Inherited] ignores one that has left.
+	// After a loss of data, a newly created district may need a copy of the epoch, so set the flag that
+	// [Tracker.Inherited] checks. A relocation loses no data, and is never copied.
 	if cause != configlog.Left {
 		if err := kv.Restore.Put(ctx, k.store, kv.WholeStore, inheritableItem, true); err != nil {
 			return nil, err
@@ -135,31 +153,36 @@ func (k *Tracker) Begin(ctx context.Context, district string, cause configlog.Ca
 		epoch:    configlog.Epoch{Cause: cause},
 		now:      now,
 		isNeeded: func(state *configlog.State) bool {
-			// A move that is repeated after an interruption finds the district closed, and must add no second record.
+			// An interrupted relocation may be run again. It then finds the district closed, and must not add a second
+			// record.
 			leavesAgain := cause == configlog.Left && state.HasLeft()
 			return !leavesAgain
 		},
 	})
 }
 
-// epochRequest asks for an epoch in one district.
+// epochRequest holds the arguments of [Tracker.beginEpoch], which records an epoch (a break in history, such as a
+// restore) in one district.
 type epochRequest struct {
 	district string
-	epoch    configlog.Epoch // has the cause, and Since and Occasion if they are known
+	epoch    configlog.Epoch // the caller sets Cause, and may set Since and Occasion; beginEpoch fills in the rest
 	now      time.Time
-	// isNeeded is asked before each attempt, because another node may have begun the epoch meanwhile.
+	// isNeeded is called before each attempt, because another node may have recorded the epoch meanwhile.
 	isNeeded func(*configlog.State) bool
 }
 
-// beginEpoch completes the requested epoch and appends it to the district's register in db, if that needs one. It
-// returns the register. It uses no cached register, which might belong to the lost history.
+// beginEpoch appends an epoch (a record of a break in history, such as a restore) to a district's configuration log,
+// and returns the updated configuration. It fills in the epoch's id and the details of what has survived, and retries
+// if another writer gets in first. If req.isNeeded returns false, it returns the configuration unchanged.
+//
+// It bypasses the node's cached configurations, which may contain records that the database has lost.
 func (k *Tracker) beginEpoch(
 	ctx context.Context, db store.Store, machines *catalogue.Machines, req epochRequest,
 ) (*configlog.State, error) {
 	district := req.district
 	epoch := req.epoch
 	configLogs := directory.NewConfigLogs(db, 0)
-	conflicts := map[int64]int{} // by the position that was read
+	conflicts := map[int64]int{} // the number of conflicts at each configuration log position
 
 	for range 1 + concurrent.Retries {
 		state, err := configLogs.Refresh(ctx, district)
@@ -174,33 +197,35 @@ func (k *Tracker) beginEpoch(
 		if err != nil {
 			return nil, err
 		}
-		if len(ends) == 0 { // its register was just read, so the store has lost the district since
+		if len(ends) == 0 { // the district existed a moment ago, so the store has just lost it
 			return nil, fmt.Errorf("%q: %w", district, directory.ErrNoDistrict)
 		}
 		end := ends[0]
 
 		epoch.ID = record.RandomID()
 		epoch.Position = end.Log
-		// The last entry has survived, so the loss begins no earlier than that, even if the caller knows no Since.
+		// Since is the time up to which data is known to have survived. The log's last entry has survived, so Since is
+		// at least that entry's time.
 		epoch.Since = calendar.Later(epoch.Since, end.Last)
-		// An approval confirms that this database is the one in use, and the district sends nothing until then. After a
-		// promotion nothing is known to be missing, and a district that leaves sends nothing from here anyway.
+		// The district sends no messages until an administrator confirms that this database is the one in use. That is
+		// unnecessary after a promotion, where nothing is known to be missing. A relocated district sends nothing from
+		// here anyway.
 		epoch.NeedsApproval = epoch.Cause != configlog.Promoted && epoch.Cause != configlog.Left
 		epoch.LastNumber = lastNumber(ctx, db, machines, end)
 		reconcileWithLast(&epoch, state)
 
-		// The last entry may be ahead of this node's clock, and the epoch must not be dated before what it follows.
+		// The last entry may be ahead of this node's clock, and the epoch must not be dated before that entry.
 		next, err := appendEpoch(ctx, configLogs, state, epoch, calendar.Later(req.now, end.Last))
 		switch {
 		case errors.Is(err, store.ErrConflict):
-			// A conflict with another writer makes the next attempt read a longer register. If every attempt conflicts
-			// at the same position, the store's count of the records must be wrong.
+			// After a conflict with another writer, the next attempt reads a longer log. If every attempt conflicts at
+			// the same position, the store's count of the records must be wrong.
 			conflicts[state.Position]++
 			if conflicts[state.Position] > concurrent.Retries {
 				return nil, fmt.Errorf("%w: the configuration log of %q does not have its stored size", store.ErrCorrupt, district)
 			}
 		case errors.Is(err, store.ErrPast):
-			// Something later was written since the end of the log was read. Try again.
+			// An entry with a later time was written after the end of the log was read. Try again.
 		case err != nil:
 			return nil, err
 		default:
@@ -210,8 +235,12 @@ func (k *Tracker) beginEpoch(
 	return nil, fmt.Errorf("configuration log of %q: %w", district, concurrent.ErrOvertaken)
 }
 
-// reconcileWithLast corrects the cause of a new epoch, and what it says has survived, in the light of the district's
-// last epoch.
+// reconcileWithLast corrects a new epoch (a record of a break in history, such as a restore) in the light of the
+// district's previous epoch. It may change the fields Cause, Since and LastNumber.
+//
+// For example, a standby database takes over, and this is recorded as a promotion, meaning that no loss is known. A
+// node later finds that data is missing, and records a second epoch. The loss dates from the promotion, so the second
+// epoch gets the first epoch's Since (the time up to which data survived).
 func reconcileWithLast(epoch *configlog.Epoch, state *configlog.State) {
 	last := state.Epoch()
 	followsPromotion := last.Cause == configlog.Promoted
@@ -219,29 +248,33 @@ func reconcileWithLast(epoch *configlog.Epoch, state *configlog.State) {
 
 	switch {
 	case followsPromotion && last.Occasion == epoch.Occasion:
-		// The same occasion was recorded as a promotion, and turns out to have lost work. What was done since the
-		// promotion is not lost.
+		// The same incident was recorded as a promotion, but has turned out to have lost data. The loss dates from the
+		// promotion; work done since then has survived.
 		epoch.Since = last.Since
 		epoch.LastNumber = last.LastNumber
 	case followsPromotion && epoch.Cause == configlog.Declared && nothingWrittenSince:
-		// The operator declares a restore that looked like a promotion, so the loss dates from that. A loss must be
-		// declared before anything else is written, so a promotion that was followed by work is not taken for the same
-		// event. With nothing written since, the last number that was just read is still right.
+		// The operator is declaring a loss that the engine took for a harmless promotion, so the loss dates from that
+		// promotion. If anything has been written since the promotion, the declaration counts as a separate incident
+		// instead. Here nothing has, so epoch.LastNumber is still right.
 		epoch.Since = last.Since
 	case opensDistrict(epoch.Cause) && !state.HasLeft() && last.Occasion != untrustedClockOccasion:
-		// A restore of named districts is taken for a move, but a district that really moves is closed in its backup.
-		// This one is open, so the backup is an ordinary one, and later work may be lost. The exception is a district
-		// that was opened while the clock was untrusted, and now gets its second epoch.
+		// The caller takes this restore to be part of a relocation to another database. But a relocation closes the
+		// district before the backup is made, and this district is open. So the backup is an ordinary one, and later
+		// work may have been lost.
+		//
+		// The check of Occasion excludes a relocated district that was opened while the clock was untrusted. Such a
+		// district is already open when it gets its second epoch; see beginEpochs.
 		epoch.Cause = configlog.Restored
 	case state.HasLeft() && (epoch.Cause == configlog.Declared || epoch.Cause == configlog.Reopened):
-		// The district opens again where it had left, because the operator has named it in a declaration, or the backup
-		// of its move has been restored here. What it did elsewhere since then is lost.
+		// A relocated district is being reopened in its old database. Either the operator has declared a loss for it,
+		// or the backup for its relocation has been restored here. Any work that it did in the other database is lost.
 		epoch.Cause = configlog.Reopened
 		epoch.Since = last.At
 	}
 }
 
-// appendEpoch appends the records of an epoch to the register that ends at state, and returns the new state.
+// appendEpoch appends the record of an epoch (a break in history, such as a restore) to a district's configuration log.
+// The state argument is the district's current configuration, and the result is the updated configuration.
 func appendEpoch(
 	ctx context.Context, configLogs *directory.ConfigLogs, state *configlog.State, epoch configlog.Epoch, at time.Time,
 ) (*configlog.State, error) {
@@ -252,9 +285,11 @@ func appendEpoch(
 	return configLogs.Append(ctx, state, records)
 }
 
-// activate puts the epoch that was just appended to a register into force, and tells the guard.
+// activate puts a new epoch (a break in history, such as a restore) into effect, after it has been appended to a
+// district's configuration log. If the clock is simulated, activate moves it just past the epoch's timestamp. It then
+// reports the epoch to the callback that was passed to [Tracker.Guard], if any.
 func (k *Tracker) activate(ctx context.Context, db store.Store, state *configlog.State) error {
-	// A record counts only after its instant, and a virtual clock does not get there by itself.
+	// A record takes effect only after its timestamp, and a virtual clock does not advance by itself.
 	if k.clock.IsVirtual() {
 		if err := db.Advance(ctx, state.At.Add(calendar.Tick)); err != nil {
 			return err
@@ -267,15 +302,22 @@ func (k *Tracker) activate(ctx context.Context, db store.Store, state *configlog
 	return nil
 }
 
-// inheritableItem names the item of [kv.Restore] without which [Keeper.Inherited] need not look at other districts.
+// inheritableItem is the key, in [kv.Restore], of a flag that is set when an epoch begins. If the flag is absent,
+// [Tracker.Inherited] need not search the districts.
 const inheritableItem = "inheritable"
 
-// Inherited returns the epoch with which a new district must begin, or the zero Epoch. If all other districts have
-// lost work within a day, the new one may have existed in the lost time and issued today's numbers. If they all await
-// approval, the database may be a copy for testing, and the new district must send nothing either.
-// Districts that have left or cannot be read do not count.
+// Inherited returns the epoch (a record of a break in history, such as a restore) that a newly created district must
+// copy from the existing districts. Usually none is needed, and the result is the zero Epoch. There are two exceptions:
+//
+//   - Every existing district has recorded a possible loss of data in the last 24 hours. The new district may have
+//     existed in the lost data, and must not repeat the case numbers that it issued there.
+//   - Every existing district is waiting for an administrator to confirm that this database is the one in use. The
+//     database may be a test copy, so the new district must not send messages either.
+//
+// Districts that are unreadable, or were relocated to another database, are ignored.
 func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch, error) {
-	// The item is set when an epoch begins that a new district may have to inherit. Without it the search is skipped.
+	// The flag is set whenever an epoch begins that a new district may have to inherit. Without the flag, skip the
+	// search.
 	_, mayInherit, err := kv.Get[bool](ctx, k.store, kv.Restore, kv.WholeStore, inheritableItem)
 	if err != nil {
 		return configlog.Epoch{}, err
@@ -284,34 +326,35 @@ func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch
 		return configlog.Epoch{}, nil
 	}
 
-	// One district that cannot be read must not keep other districts from being created.
+	// One unreadable district must not prevent the creation of other districts.
 	districts, err := k.districts.Logs(ctx)
 	if _, err := directory.Missing(err); err != nil {
 		return configlog.Epoch{}, err
 	}
 
-	model := "" // the district whose epoch is copied
+	model := "" // the district whose epoch will be copied
 	allLostLately := true
 	allAwaitApproval := true
 	for _, district := range districts {
 		meta, err := k.districts.Metadata(ctx, district)
-		if err != nil { // unreadable metadata must not keep a district from being created either
+		if err != nil { // unreadable metadata must not prevent it either
 			continue
 		}
-		if meta.HasLeft { // its last epoch is about its own move, and says nothing about this database
+		if meta.HasLeft { // its last epoch is its own relocation, and says nothing about this database
 			continue
 		}
 
-		// Any district will do as the model, because something is inherited only if they all have it. A day is the
-		// limit because numbers count by the day, so those of a later day cannot repeat lost ones.
+		// An epoch is inherited only if every district has one, so any district can serve as the model. A loss matters
+		// for only a day, because case numbers include the date, so a later day's numbers cannot repeat lost ones.
 		model = district.Name
 		allLostLately = allLostLately && now.Sub(meta.LastLoss) < 24*time.Hour
 		allAwaitApproval = allAwaitApproval && !meta.UnapprovedSince.IsZero()
-		if !allLostLately && !allAwaitApproval { // nothing is left to inherit, so spare later districts this search
+		// If there is nothing to inherit, clear the flag so that later calls skip the search.
+		if !allLostLately && !allAwaitApproval {
 			return configlog.Epoch{}, kv.Restore.Delete(ctx, k.store, kv.WholeStore, inheritableItem)
 		}
 	}
-	if model == "" { // there is no other district, or all have left or cannot be read
+	if model == "" { // there are no other districts, or all are relocated or unreadable
 		return configlog.Epoch{}, nil
 	}
 
@@ -319,16 +362,17 @@ func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch
 	if err != nil {
 		return configlog.Epoch{}, err
 	}
-	// After a recent loss, the new district copies that loss, so that its numbers are kept apart from the lost ones.
-	// Otherwise all districts await approval, and it copies the last epoch that ended sessions.
+	// After a recent loss, copy the epoch of that loss, so that new case numbers differ from the lost ones. Otherwise
+	// all districts are awaiting approval, so copy the last epoch that signed users out.
 	original := state.LastSignOut()
 	if allLostLately {
 		original = state.LossBefore(configlog.EndOfLog)
 	}
 
 	cause := original.Cause
-	// The last loss may be a promotion that followed a restore which is still unapproved. AwaitsApproval passes over
-	// promotions, so the copy is recorded as a restore, or the new district would be free to send.
+	// The epoch to copy may be a promotion: a standby database took over while an earlier restore was still
+	// unconfirmed. A promotion does not stop a district from sending messages, so record the copy as a restore, which
+	// does.
 	if cause == configlog.Promoted && allAwaitApproval {
 		cause = configlog.Restored
 	}
@@ -341,18 +385,21 @@ func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch
 	}, nil
 }
 
-// lastNumber returns the number of the case that was opened last among the latest entries of a log, or "". It leaves
-// out child cases, which use up no number, and confidential ones. The number is only a help for people, so an error
-// must not keep an epoch from beginning.
+// lastNumber returns the number of the most recently opened case in a district, to show staff which cases survived a
+// restore. It skips confidential cases, because not all staff may see them. It also skips child cases, whose numbers
+// are derived from their parent's.
+//
+// It searches only the last 1024 entries of the district's log, and returns "" if it finds no suitable case. Errors are
+// ignored, because the number is only informative.
 func lastNumber(ctx context.Context, db store.Store, machines *catalogue.Machines, district store.District) string {
-	// Try a short tail of the log before reading a long one.
+	// Try a short tail of the log before reading a longer one.
 	for _, tail := range []int64{32, 1024} {
 		var opened []uuid.UUID
 		for rec, err := range db.Log(ctx, district.Name, max(0, district.Log-tail)) {
 			if err != nil {
 				continue
 			}
-			// The first entry of a case opens it. One beyond district.Log is new work, and not among what survived.
+			// A case's first entry opens it. An entry beyond district.Log is new work, not part of what survived.
 			if rec.Seq == 1 && rec.Position <= district.Log {
 				opened = append(opened, rec.Case)
 			}
@@ -367,9 +414,11 @@ func lastNumber(ctx context.Context, db store.Store, machines *catalogue.Machine
 	return ""
 }
 
-// ordinaryNumber returns the number of a case for an epoch to name. It reports false for a child, which uses up no
-// number, and for a confidential case, because an epoch is shown to people who may not see that case. It drops errors
-// and reports false for them too, so that [lastNumber] tries an earlier case and the epoch still begins.
+// ordinaryNumber returns a case's number, if that number may be shown in the notice that tells staff which cases
+// survived a restore. It returns false for a child case, whose number is derived from its parent's. It also returns
+// false for a confidential case, because the notice's readers may not be allowed to see that case.
+//
+// If the case cannot be read, it returns false, so that the caller can try an earlier case.
 func ordinaryNumber(ctx context.Context, db store.Store, machines *catalogue.Machines, key store.Key) (string, bool) {
 	loaded, err := db.Load(ctx, []store.Key{key})
 	if err != nil {

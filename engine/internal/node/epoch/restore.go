@@ -11,8 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ReadRestoreItem returns the epoch that a backup must begin, or ErrNotFound. If its cause is
-// Left, the backup is a district on its way, which stays closed until it is restored.
+// ReadRestoreItem finds out whether db is a backup that has not been put into use yet. [WriteRestoreItem] marks each
+// backup with a pending epoch: a break in history that the districts have yet to record. ReadRestoreItem returns that
+// epoch, or store.ErrNotFound if there is none. The wait argument is the timeout for the read.
+//
+// The cause [configlog.Left] means that the backup was made in order to relocate districts to another database.
 func ReadRestoreItem(ctx context.Context, db store.Store, wait time.Duration) (configlog.Epoch, error) {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
@@ -27,19 +30,26 @@ func ReadRestoreItem(ctx context.Context, db store.Store, wait time.Duration) (c
 	return epoch, nil
 }
 
-// WriteRestoreItem makes the next writer of a store begin an epoch in every district.
+// WriteRestoreItem marks db as a backup, so that the engine notices when the backup is put into use. The mark is a
+// pending epoch: a break in history that the districts have yet to record. WriteRestoreItem gives the epoch a random
+// Occasion, which identifies the incident.
+//
+// The next engine that opens db for writing records the epoch in every district. The exception is a backup for
+// relocating districts to another database (cause [configlog.Left]), whose districts must stay closed until they arrive
+// there.
 func WriteRestoreItem(ctx context.Context, db store.Items, e configlog.Epoch) error {
 	e.Occasion = record.RandomID()
 	return kv.Restore.Put(ctx, db, kv.WholeStore, "", e)
 }
 
-// finishRestore begins the epochs of a backup that has not been written to yet. If it is
-// interrupted, the item stays and the next process goes on.
+// finishRestore checks whether the store is a backup that has just been put into use. If so, it records an epoch (a
+// break in history) in every district. It does nothing for an ordinary or read-only store. If it is interrupted, the
+// next call continues the work, even in another process.
 func (k *Tracker) finishRestore(ctx context.Context) error {
 	k.restoring.Lock()
 	defer k.restoring.Unlock()
 
-	// Nothing is owed if there is no item, or if the store is read-only and cannot take an epoch.
+	// There is nothing to do if no epoch is pending, or if the store is read-only.
 	err := k.actOnRestoreItem(ctx)
 	if errors.Is(err, store.ErrNotFound) || errors.Is(err, store.ErrReadOnly) {
 		k.isOwed.Store(false)
@@ -48,23 +58,30 @@ func (k *Tracker) finishRestore(ctx context.Context) error {
 	return err
 }
 
-// actOnRestoreItem begins the epochs that the restore item asks for. It returns store.ErrNotFound without an item.
+// actOnRestoreItem handles a backup that has been put into use. Every backup is marked with a pending epoch: a break in
+// history that the districts have yet to record. actOnRestoreItem records that epoch in every district, and then clears
+// the node's caches. It returns store.ErrNotFound if the store has no such mark.
 func (k *Tracker) actOnRestoreItem(ctx context.Context) error {
 	epoch, err := ReadRestoreItem(ctx, k.store, time.Minute)
 	if err != nil {
 		return err
 	}
 	if epoch.Cause == configlog.Left {
-		return nil // the district is on its way to another database, and stays closed
+		return nil // a backup for a relocation, whose districts stay closed until it is restored
 	}
 
 	k.isOwed.Store(true)
 	err = k.beginEpochs(ctx, k.store, epoch)
-	k.clearCaches() // also after an error, because some districts may have their epoch
+	k.clearCaches() // even after an error, because some districts may have their epoch
 	return err
 }
 
-// FinishOwedRestore begins the epochs that had to wait while the clock was in doubt. Without any, it asks no store.
+// FinishOwedRestore completes unfinished work after a restore from backup. Every district must record the restore in
+// its configuration log. That work is left unfinished if it fails, or if the system clock cannot be trusted at the
+// time.
+//
+// FinishOwedRestore is called on every trusted reading of the clock, so it does not access the store unless there is
+// such work.
 func (k *Tracker) FinishOwedRestore(ctx context.Context) error {
 	if !k.isOwed.Load() {
 		return nil
@@ -72,14 +89,16 @@ func (k *Tracker) FinishOwedRestore(ctx context.Context) error {
 	return k.finishRestore(ctx)
 }
 
-// BeginRestored begins an epoch in the districts that a restore has just written: the named ones, or all.
+// BeginRestored records the epoch e (a break in history) in districts that have just been restored from a backup. If no
+// names are given, it does so in all districts.
 func (k *Tracker) BeginRestored(ctx context.Context, e configlog.Epoch, names ...string) error {
 	return k.beginEpochs(ctx, k.store, e, names...)
 }
 
-// AfterRestore makes the node start afresh once a backup has been restored into its store.
+// AfterRestore must be called after a backup has been restored into the node's store. It clears the node's caches,
+// makes the clock repeat its startup check, and records any pending epoch (a break in history) in the districts.
 func (k *Tracker) AfterRestore(ctx context.Context) error {
 	k.clearCaches()
-	k.clock.Distrust() // an old backup looks like long downtime
+	k.clock.Distrust() // to the clock, an old backup looks like a long downtime
 	return k.finishRestore(ctx)
 }

@@ -17,30 +17,37 @@ import (
 )
 
 const (
-	// restoreItemWait is how long a start waits for the item of [kv.Restore] from a server. Its host may be down.
+	// restoreItemWait is how long a starting node waits for a database server to say whether an epoch is pending in
+	// [kv.Restore]. The wait is short because that host may be down.
 	restoreItemWait = 2 * time.Second
-	// pollsPerComparison is how seldom the ends of all logs are compared with what the node has seen.
+	// pollsPerComparison is the number of polls between two of Watch's checks that no district's log has become
+	// shorter.
 	pollsPerComparison = 10
 )
 
-// highWaterMark is a position that a district's log has reached, and the register at that time.
+// highWaterMark is the furthest position that this node has seen in a district's log, with the district's configuration
+// at that time. If the stored log is later found to be shorter, the database has lost data.
 type highWaterMark struct {
 	log       int64
 	configLog *configlog.State
 }
 
-// reconnect implements [store.Reconnect]. It begins the epochs that a restarted or replaced server calls for.
+// reconnect is called when the database server has been restarted or replaced; it implements [store.Reconnect]. If the
+// server may have lost data, reconnect records an epoch (a break in history) in the affected districts. It also stops
+// background work and clears the node's caches.
 func (k *Tracker) reconnect(ctx context.Context, db store.Store, rewind store.Rewind) error {
-	// Background work may hold what it has read from a lost history, and must not write that to this server.
+	// Background work may be using data that this server has lost, and must not write that data back.
 	k.stopWork()
 
-	// The store has no sign of a rollback, but this node may have seen entries or records that it lacks.
+	// Occasion identifies an incident, and is empty if the store has found none to handle. Check anyway, because this
+	// node may have seen entries or records that the store now lacks.
 	if rewind.Occasion == "" {
-		if err := k.compare(ctx, db, true); err != nil { // one host that is down must not close the others
+		// Only log an error, so that one failed host does not block the others.
+		if err := k.compare(ctx, db, true); err != nil {
 			health.LogError(ctx, k.log, "cannot compare the logs with what this node has seen", "", err)
 		}
-		// Even if no loss was found, the caches may be of a lost history: the comparison may have failed, or another
-		// node may have handled the rollback.
+		// Clear the caches even if no loss was found. The comparison may have failed, or another node may already have
+		// handled the rollback.
 		k.clearCaches()
 		return nil
 	}
@@ -51,17 +58,21 @@ func (k *Tracker) reconnect(ctx context.Context, db store.Store, rewind store.Re
 	}
 	epoch := configlog.Epoch{Cause: cause, Since: rewind.Since, Occasion: rewind.Occasion}
 	if err := k.beginEpochs(ctx, db, epoch); err != nil {
-		return err // keep the high-water marks and the caches, because the next call needs them
+		return err // keep the remembered log positions and the caches, which the retry needs
 	}
 
-	// Drop the marks. They may be of the lost history, and the next commit would then look like another rollback.
+	// Forget the log positions that this node has seen. They may refer to lost entries, and the next commit would then
+	// look like another rollback.
 	k.takeHighWaterMarks()
 	k.clearCaches()
 	return nil
 }
 
-// causeOf returns the cause of the epochs for a rewind: the database is a copy, or a standby has taken over with or
-// without all that this node has seen.
+// causeOf classifies a replacement of the database server. It returns:
+//
+//   - Restored if the new database is a copy, such as a backup;
+//   - FailedOver if a standby took over, and lacks data that this node has seen;
+//   - Promoted if a standby took over, and this node finds nothing missing.
 func (k *Tracker) causeOf(ctx context.Context, db store.Store, rewind store.Rewind) (configlog.Cause, error) {
 	if rewind.IsCopy {
 		return configlog.Restored, nil
@@ -77,14 +88,17 @@ func (k *Tracker) causeOf(ctx context.Context, db store.Store, rewind store.Rewi
 	return configlog.Promoted, nil
 }
 
-// LastSeen returns the furthest position that the node has seen in a district's log.
+// LastSeen returns the furthest position that this node has seen in a district's log, or 0 if it remembers none. Call
+// it before a commit, and pass the result to [Tracker.CheckPosition].
 func (k *Tracker) LastSeen(district string) int64 {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	return k.seen[district].log
 }
 
-// see records that a district's log has reached a position.
+// see records that a district's log has reached the given position, so that a later rollback of the database can be
+// detected. The state argument is the district's configuration at that time. A position lower than the recorded one is
+// ignored.
 func (k *Tracker) see(state *configlog.State, position int64) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -97,7 +111,8 @@ func (k *Tracker) see(state *configlog.State, position int64) {
 	}
 }
 
-// takeHighWaterMarks returns and drops the high-water marks of some districts, or of all if none is named.
+// takeHighWaterMarks removes and returns the furthest log positions that this node has seen in the named districts, or
+// in all districts if none is named. It is called after a database rollback, when those positions may no longer exist.
 func (k *Tracker) takeHighWaterMarks(districts ...string) map[string]highWaterMark {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -116,7 +131,11 @@ func (k *Tracker) takeHighWaterMarks(districts ...string) map[string]highWaterMa
 	return taken
 }
 
-// compare begins an epoch in each district in which [Keeper.losses] finds a loss, even if others cannot be read.
+// compare checks whether db has lost any data that this node has already seen. It records an epoch (a break in history)
+// in each affected district. It continues after errors, and returns them joined.
+//
+// It looks for logs that have become shorter. If isThorough is true, it also detects a shortened log that has since
+// grown back; see [Tracker.losses].
 func (k *Tracker) compare(ctx context.Context, db store.Store, isThorough bool) error {
 	lost, err := k.losses(ctx, db, isThorough)
 	for _, known := range lost {
@@ -125,24 +144,28 @@ func (k *Tracker) compare(ctx context.Context, db store.Store, isThorough bool) 
 	return err
 }
 
-// losses returns those districts of db whose log or register is shorter than the node has seen it, each with its
-// register as the node knew it then. With isThorough it also looks for those that other nodes have made long enough
-// again, which takes a read of each register. It raises the high-water marks of the other districts whose cached
-// register is as long as the stored one. With an error it still returns the losses that it has found.
+// losses finds the districts in which db has lost data. The node remembers how far each district's logs have reached,
+// so a shorter log reveals a loss. For each affected district, losses returns the configuration that the node knew
+// before the loss. After an error, it still returns the losses that it has found.
+//
+// New writes can make a shortened log long enough again. If isThorough is true, losses detects that too, at the cost of
+// reading each district's configuration log.
+//
+// For the intact districts, losses also updates the remembered positions.
 func (k *Tracker) losses(ctx context.Context, db store.Store, isThorough bool) (lost []*configlog.State, err error) {
-	// Copy what the node knows before the ends are read, so that none of it can be ahead of them.
+	// Copy what the node has seen before reading the store, so that a concurrent commit cannot look like a loss.
 	k.mu.Lock()
 	marks := maps.Clone(k.seen)
 	k.mu.Unlock()
 	cached := k.configLogs.AllCached()
-	if len(cached) == 0 && len(marks) == 0 { // a node that has seen nothing yet has nothing to compare
+	if len(cached) == 0 && len(marks) == 0 { // nothing to compare yet
 		return nil, nil
 	}
 
-	// After the first error, here or in isLost, only lengths are compared, which needs no more reads.
+	// After the first error, here or in isLost, compare only the lengths, which needs no more reads.
 	districts, err := db.Districts(ctx)
 	isLost := func(mark highWaterMark, stored store.District) bool {
-		if mark.configLog == nil { // the node has no such mark or cached register for this district
+		if mark.configLog == nil { // the node has nothing to compare for this district
 			return false
 		}
 		if stored.ConfigLog < mark.configLog.Position || stored.Log < mark.log {
@@ -162,23 +185,27 @@ func (k *Tracker) losses(ctx context.Context, db store.Store, isThorough bool) (
 	for _, stored := range districts {
 		state := cached[stored.Name]
 		mark := marks[stored.Name]
-		// The cached register and the high-water mark are recorded at different times, so either may show a loss.
+		// The node remembers two things about a district: its cached configuration, and the mark (the furthest log
+		// position seen). They are recorded at different times, so either may reveal a loss.
 		switch {
 		case isLost(highWaterMark{configLog: state}, stored):
 			lost = append(lost, state)
 		case isLost(mark, stored):
 			lost = append(lost, mark.configLog)
 		case state != nil && state.Position == stored.ConfigLog:
-			// A cached register that is behind will not do. It may lack a promotion that precedes this end of the log,
-			// which isOverwritten would then take for a loss.
+			// Remember the new position only if the cached configuration is current. An outdated one may predate the
+			// promotion of a standby database, and isOverwritten would mistake that promotion for a loss.
 			k.see(state, stored.Log)
 		}
 	}
 	return lost, err
 }
 
-// isOverwritten reports whether db has another record in the place of the last one that was seen, or has since
-// recorded a promotion which the log survived only up to an earlier position.
+// isOverwritten detects a loss of data that new writes have concealed. A rollback shortens a district's logs, but they
+// may grow back before this node looks. isOverwritten reports whether db shows either of two signs:
+//
+//   - The last configuration record that the node saw is missing, or has a different hash.
+//   - A standby database has since taken over, and at that moment it had fewer log entries than the node had seen.
 func (mark highWaterMark) isOverwritten(ctx context.Context, db store.Store) (bool, error) {
 	known := mark.configLog
 	records, err := directory.NewConfigLogs(db, 0).Records(ctx, known.District, known.Position-1)
@@ -199,8 +226,11 @@ func (mark highWaterMark) isOverwritten(ctx context.Context, db store.Store) (bo
 	}), nil
 }
 
-// CheckConfigLog is called after a conflict that a change of the case does not explain. If the store no longer has the
-// register on which the decision rested, that history is lost, and CheckConfigLog begins an epoch.
+// CheckConfigLog checks whether a commit conflict was caused by a rollback of the database. The known argument is the
+// district configuration on which the commit was based. If the store has lost the last record of that configuration,
+// CheckConfigLog records an epoch (a break in history) and clears the node's caches.
+//
+// It does nothing unless [Tracker.Guard] has been called.
 func (k *Tracker) CheckConfigLog(ctx context.Context, known *configlog.State) error {
 	if k.guard == nil {
 		return nil
@@ -216,9 +246,13 @@ func (k *Tracker) CheckConfigLog(ctx context.Context, known *configlog.State) er
 	return k.handleRollback(ctx, k.store, known)
 }
 
-// CheckPosition records a commit that won at the log positions first to last. before is what LastSeen returned before
-// the commit was sent. If the commit does not lie beyond that, the log has shrunk, and CheckPosition begins an epoch.
-// It only logs a failure, because the commit is durable.
+// CheckPosition is called after each successful commit, to detect a rollback of the database. If the commit has reused
+// a log position that the node had already seen, the log has shrunk. CheckPosition then records an epoch (a break in
+// history). Errors are only logged, because the commit itself has succeeded.
+//
+// The known argument is the district configuration on which the commit was based. The before argument is what
+// [Tracker.LastSeen] returned before the commit was sent. The first and last arguments are the log positions of the
+// commit's first and last entries.
 func (k *Tracker) CheckPosition(ctx context.Context, known *configlog.State, before, first, last int64) {
 	if k.guard == nil {
 		return
@@ -230,30 +264,35 @@ func (k *Tracker) CheckPosition(ctx context.Context, known *configlog.State, bef
 
 	mark := k.takeHighWaterMarks(known.District)[known.District]
 	if mark.configLog == nil {
-		return // a concurrent call has taken the mark, and handles the rollback
+		return // a concurrent call has taken the mark, and is handling the rollback
 	}
 	if err := k.handleRollback(ctx, k.store, mark.configLog); err != nil {
 		health.LogError(ctx, k.log, "the log is shorter than this node has seen it, and no epoch could be begun", known.District, err)
 	}
 }
 
-// handleRollback begins an epoch in a district that has lost what the node has seen, unless the district has left or
-// somebody else has begun one since. known is the register as the node knew it then.
+// handleRollback is called when a district has lost data that this node has seen. It stops background work, records an
+// epoch (a break in history) in the district, and clears the node's caches. The known argument is the district's
+// configuration from before the loss.
 //
-// If that other epoch is a promotion, the standby did lag. It may then lack a revocation in any district, so an epoch
-// that needs approval begins in all that have not left.
+// If another node has already recorded the incident, no second epoch is needed, with one exception. The other node may
+// have recorded a promotion, meaning that a standby database took over with no known loss. This node now knows that the
+// standby was behind, so revoked credentials may be valid again in any district. handleRollback then records a
+// failover, which signs out all users, in every district that has not been relocated.
 func (k *Tracker) handleRollback(ctx context.Context, db store.Store, known *configlog.State) error {
-	ctx = context.WithoutCancel(ctx) // the caller may be background work, which is stopped now
+	ctx = context.WithoutCancel(ctx) // the caller may be background work, which the next line cancels
 	k.stopWork()
 
-	// An untrusted clock does not hold up the epoch, which is then dated at the trusted instant. Unlike in beginEpochs,
-	// no second epoch is arranged for when the clock is trusted again, so the numbers of a later day get no mark.
+	// If the clock is untrusted, date the epoch with an estimated time instead of waiting. Unlike in beginEpochs, no
+	// second epoch follows once the clock is trusted. This has a cost. Cases opened on an epoch's date get a tag in
+	// their numbers, to distinguish them from lost cases. If the estimated date is too early, new cases get no tag.
 	now, _, err := k.instantIn(ctx, db)
 	if err != nil {
 		return err
 	}
 
-	// A register without an epoch gives the zero Epoch. known does not list that either, but it is not a new one.
+	// isNew reports whether an epoch was recorded after this node read the known configuration. A district without
+	// epochs gives the zero Epoch, which must not count as new.
 	isNew := func(epoch configlog.Epoch) bool {
 		isSame := func(old configlog.Epoch) bool { return old.ID == epoch.ID }
 		return epoch.ID != "" && !slices.ContainsFunc(known.Epochs(), isSame)
@@ -262,15 +301,16 @@ func (k *Tracker) handleRollback(ctx context.Context, db store.Store, known *con
 		district: known.District,
 		epoch:    configlog.Epoch{Cause: configlog.Shrunk},
 		now:      now,
-		// A district that has moved to another database stays closed, and one with a new epoch needs no second.
+		// A relocated district stays closed, and a district that has a new epoch does not need a second one.
 		isNeeded: func(state *configlog.State) bool { return !state.HasLeft() && !isNew(state.Epoch()) },
 	})
 	if err != nil {
 		return err
 	}
 
-	// A failover that another node has recorded here may not have reached all districts yet. A promotion needs no
-	// test for being new: after an old one, the call above has begun an epoch, which is then the latest.
+	// Record a failover in all districts if the incident was taken for a promotion. Do the same if another node has
+	// just recorded a failover in this district, because it may not have reached the others yet. A promotion need not
+	// be tested with isNew: if it were old, the call above would have added a later epoch.
 	latest := state.Epoch()
 	isNewFailover := latest.Cause == configlog.FailedOver && isNew(latest)
 	if latest.Cause == configlog.Promoted || isNewFailover {
@@ -280,13 +320,14 @@ func (k *Tracker) handleRollback(ctx context.Context, db store.Store, known *con
 		}
 	}
 
-	// The mark and the caches are of the lost history. With the mark, the next commit would look like another rollback.
+	// The remembered log position and the caches refer to lost data. If the position were kept, the next commit would
+	// look like another rollback.
 	k.takeHighWaterMarks(known.District)
 	k.clearCaches()
 
-	// A district that is created next may have existed in the lost time, and the item makes it look for an epoch to
-	// inherit. The item may be on a host that is down, which must not keep this district from going on. So it comes
-	// last, and a failure is only logged.
+	// A district that is created later may have existed in the lost data, so set the flag that [Tracker.Inherited]
+	// checks. The flag may be on a host that is down, which must not block this district. So set it last, and only log
+	// a failure.
 	if err := kv.Restore.Put(ctx, db, kv.WholeStore, inheritableItem, true); err != nil {
 		k.log.ErrorContext(ctx, "an epoch has begun, but a new district may not inherit it",
 			"district", known.District, "error", err)
@@ -294,7 +335,8 @@ func (k *Tracker) handleRollback(ctx context.Context, db store.Store, known *con
 	return nil
 }
 
-// answering is a node's store, of which Districts leaves out those that do not answer.
+// answering wraps a store so that its Districts method tolerates districts that are down. That method returns the
+// readable districts, together with a *directory.MissingError for the rest.
 type answering struct {
 	store.Store
 	districts *directory.Districts
@@ -304,8 +346,11 @@ func (db answering) Districts(ctx context.Context, names ...string) ([]store.Dis
 	return db.districts.Logs(ctx, names...)
 }
 
-// Watch looks for signs of a rollback that neither a commit nor a new connection would show, until ctx ends. It
-// ignores errors, because the scheduler logs that the store does not answer.
+// Watch periodically checks whether the database server has been replaced or has lost data, until ctx is done. It
+// catches rollbacks that no commit or new connection would reveal. It returns immediately if the store is not a
+// database server.
+//
+// Errors are ignored, because the scheduler already logs an unreachable store.
 func (k *Tracker) Watch(ctx context.Context, poll time.Duration) {
 	server, isServer := k.store.(store.Server)
 	if !isServer {

@@ -1,11 +1,12 @@
-// Package epoch detects that a store has gone back in time, as after a restore or a failover to a standby that lagged.
+// Package epoch detects that the database has been rolled back, as after a restore from backup or a failover to a
+// lagging standby. A node (one running engine instance) uses it at startup, after each commit and in the background.
 //
-// The [Keeper] then begins an epoch: a record in a district's register that says that work may be lost, and that keeps
-// new case numbers apart from the lost ones. It also stops the node's background work and clears its caches, so that
-// nothing of the lost history is written into the new one. While an epoch awaits approval, nothing of the district may
-// leave the process: see [Keeper.IsOutboundPaused].
+// After a rollback, the [Tracker] begins an epoch: it adds a record to the district's configuration log which says that
+// data may have been lost. The epoch keeps new case numbers from repeating lost ones. The Tracker also stops background
+// work and clears the node's caches, so that lost data is not written back. The district may then have to wait for an
+// administrator's approval before it sends messages; see [Tracker.IsOutboundPaused].
 //
-// The package copies no data; backup and restore are in package storecopy.
+// The package copies no data. Backup and restore are in package storecopy.
 package epoch
 
 import (
@@ -24,26 +25,31 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Config says what a [Keeper] works with.
+// Config holds the dependencies of a [Tracker].
 type Config struct {
-	// Store is the node's own store, which the keeper watches.
+	// Store is the store to watch for rollbacks.
 	Store store.Store
-	// Machines tells which cases are confidential, so that no epoch names their numbers.
+	// Machines provides the procedures. They show which cases are confidential, and so must not be named in the record
+	// of a rollback.
 	Machines *catalogue.Machines
-	// Districts reads where the logs end, and the metadata of districts.
+	// Districts reads where each district's logs end, and the summaries of their configurations.
 	Districts *directory.Districts
-	// ConfigLogs is the node's cache of registers, with which the store is compared.
+	// ConfigLogs is the node's cache of district configurations. It is compared with the store to detect lost records.
 	ConfigLogs *directory.ConfigLogs
-	// Clock dates the epochs.
+	// Clock provides the timestamps for the records of rollbacks.
 	Clock *clock.Clock
-	// Log gets the failures that are returned to no caller.
+	// Log receives the errors that cannot be returned to a caller.
 	Log *slog.Logger
-	// Caches is cleared when the store has gone back in time.
+	// Caches is cleared after a rollback.
 	Caches *cache.Group
 }
 
-// Tracker begins the epochs of one node, and remembers what it needs to detect that its store went back in time. It is
-// safe for concurrent use.
+// Tracker detects that the database has been rolled back, by remembering how far this node has seen each district's
+// logs grow. It records each rollback as an epoch (a break in history) in the affected districts. It is safe for
+// concurrent use.
+//
+// The isTrial field marks a sandbox for trying out a draft procedure, which must not contact the outside world; see
+// [Tracker.IsOutboundPaused].
 type Tracker struct {
 	store      store.Store
 	machines   *catalogue.Machines
@@ -53,18 +59,18 @@ type Tracker struct {
 	log        *slog.Logger
 	caches     *cache.Group
 
-	guard   *Guard // nil in a node that only copies or projects
+	guard   *Guard // nil until Guard is called; stays nil in a node used only for copying or for a query
 	isTrial bool
 
 	restoring sync.Mutex
-	isOwed    atomic.Bool // the item of a backup is still to be acted on
+	isOwed    atomic.Bool // a restore has yet to be recorded in some districts; see FinishOwedRestore
 
 	mu    sync.Mutex
 	seen  map[string]highWaterMark
-	stops map[*context.CancelCauseFunc]bool // of the background work in progress
+	stops map[*context.CancelCauseFunc]bool // the cancel functions of running background work
 }
 
-// New returns a keeper. It detects nothing until [Keeper.Guard] is called.
+// New returns a Tracker. Call [Tracker.Guard] to turn on the detection of database rollbacks.
 func New(config Config) *Tracker {
 	return &Tracker{
 		store:      config.Store,
@@ -77,14 +83,17 @@ func New(config Config) *Tracker {
 	}
 }
 
-// Guard is what a node tells its owner about a store that went back in time.
+// Guard holds the callback through which a [Tracker] reports breaks in a district's history, such as database restores.
 type Guard struct {
-	// Begun is called for each epoch that the node has begun.
+	// Begun is called with the district's new configuration each time that this node records an epoch (a break).
 	Begun func(*configlog.State)
 }
 
-// Guard makes the node begin an epoch whenever its store turns out to have gone back in time, and
-// does so now if it has. It must be called before the node is used. A read-only store is left alone.
+// Guard turns on the detection of database rollbacks, such as restores and failovers. It also checks immediately for a
+// rollback that has already happened. Each rollback is recorded as an epoch (a break in history), and reported to
+// guard.Begun. Nothing is recorded in a read-only store.
+//
+// Guard must be called before the node is used.
 func (k *Tracker) Guard(ctx context.Context, guard Guard) error {
 	k.guard = &guard
 	server, isServer := k.store.(store.Server)
@@ -95,33 +104,43 @@ func (k *Tracker) Guard(ctx context.Context, guard Guard) error {
 	if err := server.OnReconnect(ctx, k.reconnect); err != nil {
 		return err
 	}
-	// The host that keeps the restore item may be down, and that must not keep the node from starting.
+	// The host that stores the pending epoch may be down, which must not keep the node from starting.
 	if _, err := ReadRestoreItem(ctx, k.store, restoreItemWait); errors.Is(err, store.ErrUnavailable) {
 		return nil
 	}
 	return k.finishRestore(ctx)
 }
 
-// IsGuarding reports whether [Keeper.Guard] has been called, which is not so in a node that only copies or projects.
+// IsGuarding reports whether [Tracker.Guard] has turned on the detection of database rollbacks. It is false for a
+// temporary node, such as one that copies a store or answers a single query.
 func (k *Tracker) IsGuarding() bool { return k.guard != nil }
 
-// MarkAsTrial says that the node tries a draft in a scratch store. It must be called before the node is used.
+// MarkAsTrial marks the node as a sandbox for trying out a draft procedure, so that it sends no messages; see
+// [Tracker.IsOutboundPaused]. It must be called before the node is used.
 func (k *Tracker) MarkAsTrial() { k.isTrial = true }
 
-// IsTrial reports whether [Keeper.MarkAsTrial] has been called.
+// IsTrial reports whether the node is a sandbox for trying out a draft procedure; see [Tracker.MarkAsTrial].
 func (k *Tracker) IsTrial() bool { return k.isTrial }
 
-// IsOutboundPaused reports whether nothing of a district may leave the process: no notification, no webhook, and no
-// call of a handler or worker. That is so while the district, or one that it continues, awaits approval or has left,
-// and always in a trial. Whatever sends must ask first. It reads the store only for a register that is not cached, or
-// whose cached state is paused. With an error it reports true.
+// IsOutboundPaused reports whether a district must not contact the outside world. Any code that sends notifications or
+// webhooks, or calls handlers or workers, must check it first. If there is an error, the result is true.
+//
+// A district is paused in these situations:
+//
+//   - After an event such as a restore or a failover, no administrator has confirmed yet that this database is the one
+//     in use.
+//   - The district has been relocated to another database, and sends from there.
+//   - The district has taken over the cases of another district, which is paused.
+//   - The engine is a sandbox for trying out a draft procedure (k.isTrial).
+//
+// A false result may come from the cache, but a pause is always confirmed with the store.
 func (k *Tracker) IsOutboundPaused(ctx context.Context, district string) (bool, error) {
 	if k.isTrial {
 		return true, nil
 	}
 
-	// A district that has left sends from its new database. One that awaits approval may be in a copy that is not in
-	// use.
+	// A relocated district sends from its new database. A district that awaits approval may be in a copy of the
+	// database that is not in use.
 	isPaused := func(s *configlog.State) bool { return s.HasLeft() || s.AwaitsApproval() }
 	for queue := []string{district}; len(queue) > 0; queue = queue[1:] {
 		name := queue[0]
@@ -130,7 +149,7 @@ func (k *Tracker) IsOutboundPaused(ctx context.Context, district string) (bool, 
 			return true, err
 		}
 
-		// The cached register may lack the record that has ended the pause.
+		// The cached configuration may lack the record that ended the pause.
 		if isPaused(state) {
 			state, err = k.configLogs.Refresh(ctx, name)
 			if err != nil {
@@ -141,8 +160,9 @@ func (k *Tracker) IsOutboundPaused(ctx context.Context, district string) (bool, 
 			}
 		}
 
-		// The district also sends about the cases that it has taken over, which stay in their own districts' logs. Its
-		// list was completed to the whole lineage when its file was loaded, so their lists need not be followed.
+		// The district also sends messages about the cases that it has taken over, which stay in their original
+		// districts' logs. Its Continues list already includes indirect predecessors, so their own lists need not be
+		// followed.
 		if name == district {
 			queue = append(queue, state.Timeline.Latest().Continues()...)
 		}
@@ -150,11 +170,13 @@ func (k *Tracker) IsOutboundPaused(ctx context.Context, district string) (bool, 
 	return false, nil
 }
 
-// ErrRolledBack is the cause with which a context of [Keeper.UntilRolledBack] ends.
+// ErrRolledBack is the cancellation cause of a context from [Tracker.UntilRolledBack] when the database may have been
+// rolled back.
 var ErrRolledBack = fmt.Errorf("%w: the store may have been rolled back", store.ErrUnavailable)
 
-// UntilRolledBack returns a context for background work. It ends when the node clears its caches,
-// because work that was read from a lost history must not be written into the new one.
+// UntilRolledBack returns a context for background work. The context is cancelled with [ErrRolledBack] if the database
+// may have been rolled back, so that the work does not write results based on lost data. The caller must call the
+// returned function when the work ends.
 func (k *Tracker) UntilRolledBack(ctx context.Context) (context.Context, func()) {
 	ctx, stop := context.WithCancelCause(ctx)
 
@@ -173,6 +195,8 @@ func (k *Tracker) UntilRolledBack(ctx context.Context) (context.Context, func())
 	}
 }
 
+// stopWork cancels all background work that uses a context from [Tracker.UntilRolledBack]. It does not wait for the
+// work to end.
 func (k *Tracker) stopWork() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -181,7 +205,8 @@ func (k *Tracker) stopWork() {
 	}
 }
 
-// clearCaches drops everything that the node and its owner have cached of the store.
+// clearCaches cancels running background work, and drops everything that has been cached from the store. It is called
+// when the database may have been rolled back.
 func (k *Tracker) clearCaches() {
 	k.stopWork()
 	k.caches.Clear()

@@ -1,8 +1,8 @@
-// Package health records which work of a node is failing or late, for alerts and health checks. The other parts of
-// the node report the results of commits, reads and background work to a [Monitor]. It turns repeated failures into
-// a [Stall], and logs a lasting failure only now and then.
+// Package health records which work of a node (one running engine instance) is failing or late, for alerts and health
+// checks. The other parts of the node report the results of commits, reads and background work to a [Monitor]. The
+// Monitor describes work that keeps failing as a [Stall], and limits how often the same error is logged.
 //
-// It retries nothing and raises no alert; package admin turns stalls into alerts.
+// The package does not retry work or raise alerts. Package admin turns stalls into alerts.
 package health
 
 import (
@@ -16,21 +16,22 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Config says what a [Monitor] works with.
+// Config holds the dependencies and settings of a [Monitor].
 type Config struct {
-	// Store is written to only to find out whether a full disk has space again.
+	// Store is the node's store. The Monitor writes to it only to test whether a full disk has space again.
 	Store store.Store
-	// Directory tells which districts share a machine.
+	// Directory says which database host stores each district.
 	Directory *directory.Directory
-	// Log gets the failures of background work.
+	// Log receives the errors of background work.
 	Log *slog.Logger
-	// LocalNow is this machine's clock.
+	// LocalNow reads this machine's clock.
 	LocalNow func() time.Time
-	// Virtual is set if the store has a virtual clock.
+	// Virtual means that the store has a simulated clock.
 	Virtual bool
 }
 
-// Monitor records what goes wrong in the work of one node. It is safe for concurrent use.
+// Monitor records the failures and delays in the work of one node (engine instance), for alerts and health checks. It
+// is safe for concurrent use.
 type Monitor struct {
 	store     store.Store
 	directory *directory.Directory
@@ -38,18 +39,18 @@ type Monitor struct {
 	localNow  func() time.Time
 	virtual   bool
 
-	runs     atomic.Int32 // see BeginRun
+	runs     atomic.Int32 // the number of active scheduler runs; see BeginRun
 	planned  atomic.Pointer[Status]
 	failures atomic.Int64
-	awaited  sync.Map // the *awaited work of a district's readers by its name, and each call of a job by itself
+	awaited  sync.Map // unfinished work (*awaited); a log's key is its district, a job call is its own key
 
 	mu       sync.Mutex
 	current  map[stallKey]Stall
-	pending  map[*store.Change]pendingCommit // by the first change of the call
+	pending  map[*store.Change]pendingCommit // commits in progress, by their first change
 	probedAt time.Time
 }
 
-// New returns a monitor that has seen no failure.
+// New returns a Monitor with no recorded failures.
 func New(config Config) *Monitor {
 	return &Monitor{
 		store:     config.Store,
@@ -62,16 +63,17 @@ func New(config Config) *Monitor {
 	}
 }
 
-// BeginRun records that the node's background work is running, until end is called.
+// BeginRun records that the node's background loop has started. Call end when the loop stops. See [Monitor.IsRunning].
 func (m *Monitor) BeginRun() (end func()) {
 	m.runs.Add(1)
 	return func() { m.runs.Add(-1) }
 }
 
-// IsRunning reports whether the background work is running, so that every job is called regularly.
+// IsRunning reports whether the node's background loop is running. If so, callers can rely on periodic jobs being run.
 func (m *Monitor) IsRunning() bool { return m.runs.Load() > 0 }
 
-// CheckVersion returns [store.ErrNewer] if a newer release has migrated the database since the node opened it.
+// CheckVersion returns [store.ErrNewer] if a newer release has migrated the database's schema since this node opened
+// the database.
 func (m *Monitor) CheckVersion(ctx context.Context) error {
 	if versioned, ok := m.store.(store.Versioned); ok {
 		return versioned.CheckVersion(ctx)
@@ -79,17 +81,20 @@ func (m *Monitor) CheckVersion(ctx context.Context) error {
 	return nil
 }
 
-// Status describes the background work of a node.
+// Status is a snapshot of a node's background work. That work runs in rounds, each of which checks every district for
+// something to do.
 type Status struct {
-	// Missing are the districts that the last round could not read, sorted.
+	// Missing holds the sorted names of the districts that the last round could not read.
 	Missing []string
-	// Timers has the earliest timer of each district in which one was due in the last round. It must not be changed.
+	// Timers lists the districts in which the last round found that a timer may be due. It maps each of them to the
+	// time of its earliest timer. It must not be modified.
 	Timers map[string]time.Time
-	// Failures counts the rounds, the passes over a district and the calls of a job that have failed.
+	// Failures is the total number of failed attempts at background work.
 	Failures int64
 }
 
-// Status returns what the loop saw last. It asks no store.
+// Status returns the state of the node's background work, as of the scheduler's last check of the districts. It does
+// not access the store.
 func (m *Monitor) Status() (s Status) {
 	if planned := m.planned.Load(); planned != nil {
 		s = *planned
@@ -98,7 +103,9 @@ func (m *Monitor) Status() (s Status) {
 	return s
 }
 
-// RecordRound records what a round of the loop has seen, for [Monitor.Status]. It keeps both arguments.
+// RecordRound saves the result of the scheduler's latest check of all districts, for [Monitor.Status]. The missing
+// slice lists the districts that could not be read. The timers map gives, for each district with a due timer, the time
+// of the earliest one. The caller must not modify either argument afterwards.
 func (m *Monitor) RecordRound(missing []string, timers map[string]time.Time) {
 	m.planned.Store(&Status{Missing: missing, Timers: timers})
 }

@@ -7,36 +7,44 @@ import (
 	"github.com/motcua/motcua/engine/internal/concurrent"
 )
 
-// awaited is background work that should end.
+// awaited describes unfinished background work, which [Monitor.Lags] reports if it takes too long. The work is either a
+// district's log that has not been fully processed, or a running call of a periodic job.
 type awaited struct {
 	district string
-	position int64 // of the log, which the district's readers must pass
+	position int64 // for a log, the position up to which it must be processed
 	began    time.Time
-	err      error // says what it is
+	err      error // describes the work, for the report
 }
 
 var errReadersBehind = errors.New("messages between cases, or summaries, are behind the log")
 
-// AwaitReaders records that the readers of a district have reached a position of its log, short of its end. They lag
-// until they pass that end, however far the log has grown by then.
+// AwaitReaders records that background work has not yet processed all of a district's log, so that [Monitor.Lags] can
+// report a long delay. The reached argument is the position that the work has got to. The end argument is the log's
+// last position.
+//
+// The target stays fixed until the work reaches it, even if the log grows meanwhile. Otherwise a busy district that
+// keeps up would appear to be ever further behind.
 func (m *Monitor) AwaitReaders(district string, reached, end int64) {
 	if old, ok := m.awaited.Load(district); ok && reached < old.(*awaited).position {
-		return // the earlier lag goes on
+		return // the earlier target has not been reached, so keep its start time
 	}
 	m.awaited.Store(district, &awaited{district: district, position: end, began: time.Now(), err: errReadersBehind})
 }
 
-// EndReadersLag records that the readers of a district have nothing left to do.
+// EndReadersLag records that background work has caught up with a district's log, so that [Monitor.Lags] no longer
+// reports the district.
 func (m *Monitor) EndReadersLag(district string) { m.awaited.Delete(district) }
 
-// AwaitCall records that a call of a job is in progress, until end is called. unfinished is the error of its lag.
+// AwaitCall records that a background job has started, so that [Monitor.Lags] can report the job if it runs for too
+// long. The argument is the error to show in that report. Call the returned function when the job returns.
 func (m *Monitor) AwaitCall(unfinished error) (end func()) {
 	call := &awaited{began: time.Now(), err: unfinished}
 	m.awaited.Store(call, call)
 	return func() { m.awaited.Delete(call) }
 }
 
-// Lags returns the readers and the calls that have been awaited for more than a second. It asks no store.
+// Lags returns the background work that has been unfinished for more than a second. That covers the district logs
+// recorded by [Monitor.AwaitReaders], and the job calls recorded by [Monitor.AwaitCall]. It does not access the store.
 func (m *Monitor) Lags() []Stall {
 	now := m.localNow()
 

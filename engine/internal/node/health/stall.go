@@ -16,52 +16,63 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Work is a kind of work that can stall.
+// Work says which kind of operation is failing or late in a [Stall].
 type Work uint8
 
-// The kinds of work.
+// The kinds of work whose failures and delays a [Monitor] tracks.
 const (
-	// Committing is writing the changes of cases.
+	// Committing is writing changes to cases.
 	Committing Work = iota
-	// Growing is any write that needs more space on the database's disk.
+	// Growing is writing that needs more disk space. A write of any kind counts as Growing if it fails because the
+	// database's disk is full.
 	Growing
-	// Reading is reading a district while other districts answer.
+	// Reading is the scheduler's regular read of a district. A failure is recorded only if other districts can still be
+	// read. A complete outage is recorded as Background.
 	Reading
-	// Background is a pass over a district, a subscription's reading of a log, or a call of a job.
+	// Background is any background task, such as firing a district's timers, feeding a subscriber or running a
+	// recurring job.
 	Background
-	// Lagging is background work that has not ended, whether or not anything fails. See [Monitor.Lags].
+	// Lagging is background work that is taking too long, whether or not anything has failed. See [Monitor.Lags].
 	Lagging
 )
 
-// Stall is work that has failed on every attempt since some time.
+// Stall describes an operation that keeps failing or does not finish, such as the commits of one district. Stalls are
+// the source of the operator's alerts.
 type Stall struct {
 	Work Work
-	// District is "" if the work concerns no single district.
+	// District is the affected district, or "" if the operation is not specific to one district.
 	District string
-	// Since is when the first of those attempts began, and Last when the latest failed with Err. Both are read from
-	// Config.LocalNow.
+	// Since is when the first failed attempt began. Last is when the latest attempt failed, and Err is its error. Both
+	// times come from Config.LocalNow.
 	Since, Last time.Time
 	Err         error
 }
 
-// stallMemory is how long a stall lasts without another attempt. Work that nobody repeats is no longer waiting.
+// stallMemory is how long a stall is remembered after its last failed attempt. If nobody retries the operation for that
+// long, nobody is waiting for it any more.
 const stallMemory = 2 * time.Minute
 
-// stallKey identifies a piece of work. source tells the pieces of background work apart.
+// stallKey identifies an operation whose failures are tracked together, such as the commits of one district. A district
+// can have several [Background] tasks. Each task has its own FailureLog, so the source field uses that pointer to tell
+// the tasks apart.
 type stallKey struct {
 	work     Work
 	district string
 	source   *FailureLog
 }
 
-// pendingCommit is a call of Commit that has not returned.
+// pendingCommit is a call of the store's Commit method that has not returned yet. It is tracked to detect commits that
+// hang.
 type pendingCommit struct {
 	changes []store.Change
 	began   time.Time
 }
 
-// record records the result of an attempt that took some time. A success ends the stall of that work, and a failure
-// begins or prolongs it.
+// record notes the result of one attempt at the operation identified by key. A failure begins or continues a [Stall],
+// which is a series of failures of one operation. A nil err ends the stall.
+//
+// The took parameter is the duration of the attempt. It is needed because a new stall dates from the start of the
+// attempt.
 func (m *Monitor) record(key stallKey, took time.Duration, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -71,30 +82,34 @@ func (m *Monitor) record(key stallKey, took time.Duration, err error) {
 		return
 	}
 
-	// A full disk is a stall of Growing, whatever work runs into it, so that it lasts until ProbeSpace finds space.
+	// Track a full disk as its own kind of work, Growing, whichever operation failed. A later success of that operation
+	// then does not end the stall; only ProbeSpace does, when it finds free space.
 	if errors.Is(err, store.ErrNoSpace) {
 		key = stallKey{work: Growing, district: key.district}
 		if m.directory.Host(key.district) == "" {
-			key.district = "" // on a store with a single machine, one stall stands for all districts
+			key.district = "" // all districts share one database server, so one stall covers them all
 		}
 	}
 
 	now := m.localNow()
 	since := now.Add(-took)
-	// After a long time without an attempt, the work may have been possible in between, so a new stall begins.
+	// Continue the earlier stall only if it is recent. After a long time without attempts, the problem may have gone
+	// away in between.
 	if earlier, ok := m.current[key]; ok && !earlier.isOver(now) {
 		since = earlier.Since
 	}
 	m.current[key] = Stall{Work: key.work, District: key.district, Since: since, Last: now, Err: err}
 }
 
-// RecordRead records whether the loop could read a district.
+// RecordRead records whether the scheduler could read a district. A non-nil err begins or continues a [Reading] stall,
+// and nil ends the stall.
 func (m *Monitor) RecordRead(district string, err error) {
 	m.record(stallKey{work: Reading, district: district}, 0, err)
 }
 
-// BeginCommit records that a call of Commit begins, and returns the function that records its result. The failure of a
-// batch that mixes districts is blamed on none, because each is then sent alone.
+// BeginCommit starts tracking a commit, so that the monitor notices if the commit fails or hangs. Call BeginCommit just
+// before sending changes to the store, and call end with the store's error afterwards. The changes slice must not be
+// empty.
 func (m *Monitor) BeginCommit(changes []store.Change) (end func(error)) {
 	call := pendingCommit{changes: changes, began: time.Now()}
 
@@ -104,15 +119,15 @@ func (m *Monitor) BeginCommit(changes []store.Change) (end func(error)) {
 	return func(err error) { m.endCommit(call, err) }
 }
 
-// endCommit records the result of a call of Commit. err is that of the call as a whole. A conflict is the outcome of
-// one change, and so is no failure here.
+// endCommit stops tracking a commit that has returned, and records its success or failure for the districts involved.
+// The err parameter is the error of the whole call. A conflict in an individual change does not count as a failure.
 func (m *Monitor) endCommit(call pendingCommit, err error) {
 	first := &call.changes[0]
 
 	m.mu.Lock()
 	delete(m.pending, first)
 	if err == nil {
-		// Usually nothing has stalled, and the changes need not be looked at.
+		// Usually there are no stalls, and the loop is skipped.
 		for i := 0; len(m.current) > 0 && i < len(call.changes); i++ {
 			m.endCommitting(call.changes[i].Row.District)
 		}
@@ -121,7 +136,8 @@ func (m *Monitor) endCommit(call pendingCommit, err error) {
 	}
 	m.mu.Unlock()
 
-	// In a mixed batch, any one district may be the cause. Each is then sent alone, and that call is recorded.
+	// If the batch has changes of several districts, any of them may be the cause. Record nothing, because each
+	// district is then retried separately, and those calls are recorded.
 	district := first.Row.District
 	isMixed := slices.ContainsFunc(call.changes, func(c store.Change) bool { return c.Row.District != district })
 	if !isMixed {
@@ -129,9 +145,12 @@ func (m *Monitor) endCommit(call pendingCommit, err error) {
 	}
 }
 
-// endCommitting ends a district's stall of [Committing], if it has one. Apart from a lock, the cause is seldom one
-// district's, so it also ends those of the other districts on its machine, which may not write again for a while. The
-// caller holds m.mu.
+// endCommitting is called after a successful commit. If the district's commits had been failing, it clears the record
+// of those failures (a [Stall]). The caller must hold m.mu.
+//
+// Districts on the same database server usually recover together, but may not write again for a while. So their commit
+// failures are cleared too. Failures that were caused by a lock are the exception, because a lock is specific to one
+// district.
 func (m *Monitor) endCommitting(district string) {
 	own := stallKey{work: Committing, district: district}
 	ended, ok := m.current[own]
@@ -151,13 +170,15 @@ func (m *Monitor) endCommitting(district string) {
 	})
 }
 
-// isOver reports whether nobody has repeated the work for stallMemory. Only [Monitor.ProbeSpace] ends a stall
-// of [Growing].
+// isOver reports whether the stall has expired because its operation has not been retried for stallMemory. A full-disk
+// stall ([Growing]) never expires; only [Monitor.ProbeSpace] ends it.
 func (s Stall) isOver(now time.Time) bool { return s.Work != Growing && now.Sub(s.Last) > stallMemory }
 
 var errUnfinished = errors.New("a commit has not returned")
 
-// Stalls returns the work of this node that is failing, and the commits that hang, in no order. It asks no store.
+// Stalls returns the operations that are currently failing in this process, in no particular order. It includes commits
+// that have been running for longer than [concurrent.Timeout]. It does not access the store, so it works during a
+// database outage.
 func (m *Monitor) Stalls() []Stall {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -166,15 +187,15 @@ func (m *Monitor) Stalls() []Stall {
 	maps.DeleteFunc(m.current, func(_ stallKey, s Stall) bool { return s.isOver(now) })
 	all := maps.Clone(m.current)
 
-	// A commit that hangs has not failed yet, but it stalls each of its districts just the same.
+	// A commit that hangs has not failed yet, but report it as a stall of each district in its batch.
 	for _, call := range m.pending {
 		age := time.Since(call.began)
-		if age <= concurrent.Timeout { // it is merely in progress
+		if age <= concurrent.Timeout { // still within the normal time
 			continue
 		}
 		for i := range call.changes {
 			key := stallKey{work: Committing, district: call.changes[i].Row.District}
-			// If the district's commits were failing already, the stall keeps its error, and dates from the first sign.
+			// If the district's commits were already failing, keep that error, and use the earlier start time.
 			earlier := all[key]
 			all[key] = Stall{
 				Work:     key.work,
@@ -188,11 +209,15 @@ func (m *Monitor) Stalls() []Stall {
 	return slices.Collect(maps.Values(all))
 }
 
-// answerTimeout is how long a machine must have failed to answer before its districts are refused without asking it.
+// answerTimeout is how long reads of a district must have been failing before [Monitor.CheckAnswering] reports the
+// district as unreachable.
 const answerTimeout = 5 * time.Second
 
-// CheckAnswering returns a *directory.MissingError if a district is on a machine of its own that has stopped
-// answering the running node. It asks no store. A request that goes on regardless would wait for the store's timeouts.
+// CheckAnswering lets a request fail at once, instead of waiting for a timeout, when a district's database server is
+// known to be down. It does not access the store.
+//
+// It returns a *directory.MissingError if the scheduler is running and has been unable to read the district for at
+// least answerTimeout. The check applies only to a store that spreads its districts over several servers.
 func (m *Monitor) CheckAnswering(district string) error {
 	m.mu.Lock()
 	stall, isStalled := m.current[stallKey{work: Reading, district: district}]
@@ -201,21 +226,24 @@ func (m *Monitor) CheckAnswering(district string) error {
 		return nil
 	}
 
-	// Only running background work would notice that the machine is back, and end the stall.
+	// Refuse only while background work is running, because nothing else would notice that the server is back.
 	if m.IsRunning() && m.directory.Host(district) != "" {
 		return directory.Unreachable(district)
 	}
 	return nil
 }
 
-// A full disk is probed once in every spaceProbeInterval, with a write of spaceProbeBytes.
+// While a disk is full, [Monitor.ProbeSpace] tries to write spaceProbeBytes once per spaceProbeInterval.
 const (
 	spaceProbeInterval = 10 * time.Second
 	spaceProbeBytes    = 1 << 20
 )
 
-// ProbeSpace ends a stall of [Growing] once the disk takes a large write. A commit that succeeds proves nothing,
-// because it may fit into space that the database has already.
+// ProbeSpace checks whether a full database disk has free space again. Wherever a write has failed for lack of space,
+// it tries a large test write. If that succeeds, it clears the recorded failure. An ordinary commit would prove
+// nothing, because it may fit into space that the database has already allocated.
+//
+// The scheduler runs ProbeSpace as a recurring job. The results are always false and nil.
 func (m *Monitor) ProbeSpace(ctx context.Context) (again bool, err error) {
 	for _, key := range m.takeDueProbes() {
 		if m.hasSpace(ctx, cmp.Or(key.district, kv.WholeStore)) {
@@ -225,7 +253,9 @@ func (m *Monitor) ProbeSpace(ctx context.Context) (again bool, err error) {
 	return false, nil
 }
 
-// takeDueProbes returns the stalls of [Growing] if it is time to probe them, and counts them as probed.
+// takeDueProbes returns the recorded full-disk failures that are due for a test write by [Monitor.ProbeSpace], and
+// notes the time of this test. It returns nil if the last test was less than spaceProbeInterval ago. With a virtual
+// (simulated) clock, a test is always due.
 func (m *Monitor) takeDueProbes() []stallKey {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -245,10 +275,11 @@ func (m *Monitor) takeDueProbes() []stallKey {
 	return full
 }
 
-// hasSpace reports whether a large item can be written to a district and deleted again.
+// hasSpace tests for free disk space by writing a large value to a district's key-value storage and deleting it again.
+// It reports whether both steps succeeded.
 func (m *Monitor) hasSpace(ctx context.Context, district string) bool {
 	filler := make([]byte, spaceProbeBytes)
-	rand.Read(filler) // never fails; a database would compress anything regular
+	rand.Read(filler) // never fails; the bytes are random so that the database cannot compress them
 
 	if err := kv.Probe.PutBytes(ctx, m.store, district, "", filler); err != nil {
 		return false

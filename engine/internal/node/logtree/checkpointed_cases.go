@@ -13,11 +13,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CasesUpTo reads the first size entries of a district's log. It returns how many of them each case has, and the
-// tree over them, for comparison with a seal. It hashes the entries themselves, and relies on no stored hash.
+// CasesUpTo reads the first size entries of a district's log, and returns how many of those entries belong to each
+// case. An auditor's sample uses the counts to see the cases as they were at a signed checkpoint.
 //
-// The tree ends before the first entry that cannot be decoded, whose case has no row, or that does not continue the
-// journal of its case. So it may be smaller than size.
+// It also returns the size and Merkle root of the entries, for comparison with that checkpoint. The root is computed
+// from the entries' bytes, so no stored hash is trusted.
+//
+// Reading stops early, without an error, at an entry that cannot be decoded, has no stored case, or breaks its case's
+// hash chain. The returned tree is then smaller than size.
 func CasesUpTo(
 	ctx context.Context, s store.Store, district string, size int64,
 ) (map[store.Key]int64, tlog.Tree, error) {
@@ -27,15 +30,15 @@ func CasesUpTo(
 	rows := func(keys []store.Key) ([]store.Row, error) { return s.Rows(ctx, keys) }
 
 	for leaf, err := range record.Leaves(district, s.Log(ctx, district, 0), rows) {
-		if tree.Size() == size { // first, because an error after the sealed entries does not matter
+		if tree.Size() == size { // before err, because an error beyond the requested entries does not matter
 			break
 		}
 		if err != nil {
 			return nil, tlog.Tree{}, err
 		}
 
-		// An entry that fails the tests below is no failure to read. It cuts the tree short, so the caller finds that
-		// the log disagrees with the seal. The row is needed because a leaf includes the number of its case.
+		// Stop at an invalid entry without returning an error. The tree is then too short, so the caller finds that the
+		// log disagrees with the checkpoint. The case's row must exist because a leaf includes the case number.
 		key := store.Key{District: district, Case: leaf.Case}
 		previousHash, _, err := journal.DecodeEntry(leaf.Bytes)
 		if err != nil {

@@ -16,28 +16,35 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The tree over a log is cut into blocks of blockSize entries. Hashes inside a block are computed
-// from the log when they are needed. Those above are kept, so that a seal reads one block and a
-// proof two, however long the log is. A block's item in [kv.Tree] holds the hash of its last entry,
-// and then the root of each subtree that ends with the block, from the lowest.
+// The Merkle tree over a district's log is only partly stored. The log is divided into blocks of blockSize entries,
+// numbered from 0. The hashes of whole blocks, and of larger subtrees, are stored. Hashes within a block are computed
+// from the entries when needed. However long the log is, computing the root therefore reads only one block, and a proof
+// reads two.
+//
+// Each complete block has one value in [kv.Tree], called its item. The item holds the hash of the block's last entry,
+// followed by the root of each subtree that ends with the block, smallest first. For example, the item of block 3 has
+// the roots over block 3, blocks 2-3 and blocks 0-3.
 const (
 	blockHeight = 12
 	blockSize   = 1 << blockHeight
 )
 
-// tree reads the hashes of the tree over the first entries of a log. It serves one call.
+// tree supplies the hashes of the Merkle tree over the first size entries of a district's log, and implements
+// [tlog.HashReader]. The log is divided into blocks of [blockSize] entries, and an item holds the precomputed hashes
+// for one block. A tree caches what it reads, and is used for one request only.
 type tree struct {
-	ctx      context.Context // tlog passes none
+	ctx      context.Context // stored because tlog.HashReader has no context parameter
 	store    store.Store
 	district string
 	size     int64
 
-	kept   int64                  // the blocks before this one have items
-	items  map[int64][]byte       // by block, as read or computed
-	blocks map[int64]*merkle.Tree // read for hashes inside them
+	kept   int64                  // the number of leading blocks whose items are stored
+	items  map[int64][]byte       // items read or computed so far, by block number
+	blocks map[int64]*merkle.Tree // the trees within the blocks read so far, by block number
 }
 
-// newTree returns the tree over the first size entries of a log.
+// newTree returns the Merkle tree over the first size entries of a district's log. It finds out how many blocks of
+// entries have stored hashes, and leaves the reading of other hashes until they are needed.
 func newTree(ctx context.Context, s store.Store, district string, size int64) (*tree, error) {
 	t := &tree{
 		ctx:      ctx,
@@ -48,8 +55,8 @@ func newTree(ctx context.Context, s store.Store, district string, size int64) (*
 		blocks:   map[int64]*merkle.Tree{},
 	}
 
-	// The last blocks may have no item yet, or one from a log that a restore has lost. Items are written in the order
-	// of their blocks, so the last valid one says how many are kept.
+	// Search backwards for the last block whose stored hashes are valid. Later blocks may have none yet, or stale ones
+	// from before a restore. Blocks are stored in order, so all earlier blocks have hashes too.
 	for t.kept = size / blockSize; t.kept > 0; t.kept-- {
 		isKept, err := t.isKept(t.kept - 1)
 		if err != nil {
@@ -62,8 +69,9 @@ func newTree(ctx context.Context, s store.Store, district string, size int64) (*
 	return t, nil
 }
 
-// isKept reports whether a block has an item that was made from this log, and not from one that a
-// restore has lost.
+// isKept reports whether valid Merkle hashes are stored for a block of log entries. Stored hashes can be stale after a
+// restore from backup, because the block may have been refilled with different entries. To detect that, each stored
+// item begins with the hash of its block's last entry.
 func (t *tree) isKept(block int64) (bool, error) {
 	item, err := t.readItem(block)
 	if err != nil {
@@ -73,7 +81,7 @@ func (t *tree) isKept(block int64) (bool, error) {
 		return false, nil
 	}
 
-	// Only the first record is read, which is the last entry of the block.
+	// Read only one record, the last entry of the block.
 	lastPosition := (block + 1) * blockSize
 	for rec, err := range t.store.Log(t.ctx, t.district, lastPosition-1) {
 		if err != nil {
@@ -84,14 +92,15 @@ func (t *tree) isKept(block int64) (bool, error) {
 	return false, nil
 }
 
-// readItem returns the stored item of a block, or nil if there is none of the right length.
+// readItem returns the Merkle hashes that are stored for a block of log entries, as one byte slice. It returns nil if
+// nothing is stored, or if the stored value has the wrong length.
 func (t *tree) readItem(block int64) ([]byte, error) {
 	item, err := kv.Tree.Bytes(t.ctx, t.store, t.district, strconv.FormatInt(block, 10))
 	if err != nil {
 		return nil, err
 	}
 
-	// A subtree of 2^k blocks ends with this one if 2^k divides the number of blocks so far.
+	// A subtree of 2^k blocks ends with this block if 2^k divides block+1.
 	subtrees := 1 + bits.TrailingZeros64(uint64(block+1))
 	if len(item) != (1+subtrees)*tlog.HashSize {
 		return nil, nil
@@ -99,13 +108,15 @@ func (t *tree) readItem(block int64) ([]byte, error) {
 	return item, nil
 }
 
-// item returns the item of a complete block. It computes one that is not kept, or whose stored item is unusable.
+// item returns the Merkle hashes for a complete block of log entries, in the format described at [blockSize]. It uses
+// the stored hashes if they are valid, and otherwise computes them from the log. The result is cached in t.
 func (t *tree) item(block int64) (item []byte, err error) {
 	if cached := t.items[block]; cached != nil {
 		return cached, nil
 	}
 
-	// An item beyond the kept ones is not read, because it may be left from a log that a restore has lost.
+	// Only the first t.kept blocks have valid stored hashes. Anything stored beyond them may be left over from before a
+	// restore.
 	if block < t.kept {
 		item, err = t.readItem(block)
 		if err != nil {
@@ -123,14 +134,15 @@ func (t *tree) item(block int64) (item []byte, err error) {
 	return item, nil
 }
 
-// computeItem makes the item of a complete block from its entries and the items of earlier blocks.
+// computeItem computes the value that is stored for a complete block of log entries. The value is the hash of the
+// block's last entry, followed by the root of each Merkle subtree that ends with the block, smallest first.
 func (t *tree) computeItem(block int64) ([]byte, error) {
 	leaves, lastHash, err := t.readBlock(block)
 	if err != nil {
 		return nil, err
 	}
 
-	// The roots of the blocks are themselves the leaves of a tree, so tlog can compute the hashes above them.
+	// Treat the root of each block as a leaf of a smaller tree, so that tlog can compute the higher levels.
 	roots, err := tlog.StoredHashesForRecordHash(block, leaves.Root(blockSize), hashReader(t.above))
 	if err != nil {
 		return nil, err
@@ -143,7 +155,8 @@ func (t *tree) computeItem(block int64) ([]byte, error) {
 	return item, nil
 }
 
-// readBlock returns the tree over the entries of a block, and the hash of the last one.
+// readBlock reads one block of [blockSize] entries from the district's log. It returns the Merkle tree over those
+// entries, and the hash of the last entry. It returns a *store.CorruptError if an entry is missing.
 func (t *tree) readBlock(block int64) (leaves *merkle.Tree, lastHash [32]byte, err error) {
 	start := block * blockSize
 	size := min(blockSize, t.size-start) // the last block may be incomplete
@@ -154,7 +167,8 @@ func (t *tree) readBlock(block int64) (leaves *merkle.Tree, lastHash [32]byte, e
 		if err != nil {
 			return nil, [32]byte{}, err
 		}
-		// A restored backup has a placeholder without a hash for a lost entry. A seal over it would rule out the repair.
+		// A restored backup has a placeholder without a hash in place of a lost entry. Refuse it, because a checkpoint
+		// that covered the placeholder would make it impossible to repair the entry later.
 		if leaf.Hash == [32]byte{} {
 			return nil, [32]byte{}, &store.CorruptError{District: t.district, Why: canonical.Missing}
 		}
@@ -165,12 +179,17 @@ func (t *tree) readBlock(block int64) (leaves *merkle.Tree, lastHash [32]byte, e
 		}
 	}
 
-	// The log is shorter than the tree.
+	// The log has fewer than t.size entries.
 	why := canonical.Differs("position", start+leaves.Size(), t.size)
 	return nil, [32]byte{}, &store.CorruptError{District: t.district, Why: why}
 }
 
-// above returns the root of the nth subtree of 2^level blocks.
+// above returns a hash from the upper part of the Merkle tree, in which each leaf is a complete block of log entries.
+// The result is the root of the nth group of 2^level blocks, counting from 0. For example, level 1 and n = 2 give the
+// root over blocks 4 and 5.
+//
+// That root is in the item (the stored hashes) of the group's last block. An item holds the hash of one entry, followed
+// by one root per level.
 func (t *tree) above(level int, n int64) (tlog.Hash, error) {
 	lastBlock := (n+1)<<level - 1
 	item, err := t.item(lastBlock)
@@ -180,8 +199,9 @@ func (t *tree) above(level int, n int64) (tlog.Hash, error) {
 	return tlog.Hash(item[(1+level)*tlog.HashSize:]), nil
 }
 
-// hash returns the root of the nth subtree of 2^level entries. That of a whole block or more comes from the blocks'
-// items. A lower one is not stored, and is computed from the entries of its block.
+// hash returns the Merkle root of the nth group of 2^level log entries, counting from 0. If the group covers one or
+// more whole blocks, the root is usually stored. The root of a smaller group is computed from the entries of the
+// enclosing block.
 func (t *tree) hash(level int, n int64) (tlog.Hash, error) {
 	if level >= blockHeight {
 		return t.above(level-blockHeight, n)
@@ -210,7 +230,8 @@ func (t *tree) ReadHashes(indexes []int64) ([]tlog.Hash, error) {
 	return hashReader(t.hash)(indexes)
 }
 
-// hashReader makes a reader of a function that returns the root of the nth subtree of a level.
+// hashReader adapts a function to the [tlog.HashReader] interface. The function must return the hash of the nth node at
+// a given level of a Merkle tree.
 func hashReader(hash func(level int, n int64) (tlog.Hash, error)) tlog.HashReaderFunc {
 	return func(indexes []int64) (hashes []tlog.Hash, err error) {
 		hashes = make([]tlog.Hash, len(indexes))
@@ -223,20 +244,22 @@ func hashReader(hash func(level int, n int64) (tlog.Hash, error)) tlog.HashReade
 	}
 }
 
-// Writer stores the upper hashes of the tree over one district's log. It is not safe for concurrent use.
+// Writer stores the upper levels of the Merkle tree over one district's log, so that checkpoints and proofs need not
+// read the whole log. The scheduler calls [Writer.Extend] as the log grows. A Writer is not safe for concurrent use.
 type Writer struct {
 	store    store.Store
 	district string
-	blocks   int64 // how many have items, as far as this writer knows
+	blocks   int64 // the number of complete blocks at the last successful Extend
 }
 
-// NewWriter returns the writer of a district.
+// NewWriter returns a Writer for the log of a district.
 func NewWriter(s store.Store, district string) *Writer { return &Writer{store: s, district: district} }
 
-// Extend writes the items of the complete blocks after the last one that is kept, in a log that ends at end.
+// Extend computes and stores the Merkle hashes for the blocks of [blockSize] log entries that have filled up since
+// hashes were last stored. The end parameter is the current number of entries in the district's log.
 func (w *Writer) Extend(ctx context.Context, end int64) error {
-	// A smaller number than before counts as a change too: a restore has shortened the log, and blocks that fill again
-	// need new items.
+	// Continue also if there are fewer blocks than before. A restore has then shortened the log, and blocks that fill
+	// up again need new hashes.
 	complete := end / blockSize
 	if complete == w.blocks {
 		return nil

@@ -11,25 +11,26 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// caseTree is a case with all its relatives: its parent, its children, theirs, and so on.
+// caseTree is a group of related cases: one case, its parent and children, their parents and children, and so on. A
+// [Projector] brings such cases up to date together, because they send each other messages.
 type caseTree struct {
 	*Projector
 	members []member
 }
 
-// member is a case of a case tree.
+// member tracks the progress of one case while a [caseTree] fires timers and delivers messages in memory.
 type member struct {
 	key       store.Key
-	seq       int64     // of its last entry
-	wake      time.Time // when its next timer falls due, or zero
+	seq       int64     // the sequence number of the case's last entry
+	wake      time.Time // when the case's next timer is due, or zero
 	isOpen    bool
-	isLate    bool // it has finished work that was late, which a corrected calendar may recount
+	isLate    bool // the case finished some work late, so a corrected calendar may affect it even after it has ended
 	hasParent bool
-	delivered int64 // the seq of the last entry that was checked for messages
+	delivered int64 // the sequence number of the last entry that was checked for messages
 }
 
-// run projects the case tree of a case. It fires the earliest timer of any member,
-// delivers the resulting messages, and repeats.
+// run brings a case and all its related parent and child cases up to the time t.until, in memory. It fires the earliest
+// due timer among those cases, delivers the messages that this causes between them, and repeats until nothing is left.
 func (t *caseTree) run(ctx context.Context, key store.Key) error {
 	if err := t.add(ctx, key); err != nil {
 		return err
@@ -40,7 +41,8 @@ func (t *caseTree) run(ctx context.Context, key store.Key) error {
 			return err
 		}
 
-		// Relatives go on one timer at a time, because the message of one may change the timers of another.
+		// With several cases, fire one timer at a time, because a message from one case may change the timers of
+		// another.
 		if next := t.nextDue(); next != nil && len(t.members) > 1 {
 			if _, err := t.fire(ctx, next, next.wake); err != nil {
 				return err
@@ -48,20 +50,20 @@ func (t *caseTree) run(ctx context.Context, key store.Key) error {
 			continue
 		}
 
-		// A case without relatives has no order to keep, so its timers fire in one go. If no timer is due, a change of
-		// the register may still have to be applied.
+		// A single case can fire all its timers at once. Call fireAll even if no timer is due, because a configuration
+		// change may still have to be applied.
 		changed, err := t.fireAll(ctx)
 		if err != nil {
 			return err
 		}
-		// New entries may be messages, which need another round of delivery.
+		// New entries may need to be delivered, so stop only if there are none.
 		if !changed {
 			return nil
 		}
 	}
 }
 
-// nextDue returns the member with the earliest timer, or nil if no timer is due by the projector's instant.
+// nextDue returns the case in the tree whose timer is due first, or nil if no timer is due at or before t.until.
 func (t *caseTree) nextDue() *member {
 	var next *member
 	for i := range t.members {
@@ -74,9 +76,10 @@ func (t *caseTree) nextDue() *member {
 	return next
 }
 
-// add adds a case and all its relatives. A child that is not opened yet is added by deliver.
+// add reads a case and appends it to t.members, and then does the same recursively for its parent and children. It
+// skips cases that are damaged or do not exist yet.
 func (t *caseTree) add(ctx context.Context, key store.Key) error {
-	// Relatives name each other, so the recursion comes back to cases that are members already.
+	// Parents and children refer to each other, so the recursion returns to cases that were already added.
 	if slices.ContainsFunc(t.members, func(m member) bool { return m.key == key }) {
 		return nil
 	}
@@ -86,8 +89,8 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 		return err
 	}
 	read := &found[0]
-	// A case may not exist at the instant, like a child that is only requested. A damaged one is left out too, so that
-	// the timers of its relatives still fire. Whoever reads it gets the error.
+	// Skip a case that does not exist yet, such as a child that has only been requested. Skip a damaged case too, so
+	// that the timers of its relatives still fire. A query that reads the damaged case gets the error then.
 	if read.Err != nil {
 		return nil
 	}
@@ -103,7 +106,7 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 		hasParent: c.Parent.Case != "",
 	}
 	if !added.hasParent && len(c.Children) == 0 {
-		added.delivered = row.Seq // it has no relative that a message could reach
+		added.delivered = row.Seq // without relatives, the existing entries have no recipients
 	}
 	t.members = append(t.members, added)
 
@@ -112,7 +115,8 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 		if err != nil {
 			return err
 		}
-		// For a district that is down, Reach returns an error that makes project give up this tree but not the query.
+		// Check first that the other district is up. If it is not, [Projector.project] recognises this error, and skips
+		// the tree without failing the query.
 		if relative.District != key.District {
 			if err := t.districts.Reach(ctx, relative.District); err != nil {
 				return err
@@ -125,8 +129,9 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 	return nil
 }
 
-// deliver delivers the case tree's messages in rounds, because one may cause others, until none is left. Those of a
-// round go in the order of their instants.
+// deliver delivers all pending messages between the cases in the tree. A message is a journal entry that affects
+// another case, such as a request for a child case. A delivery can cause new messages, so deliver works in rounds until
+// none are left. Each round delivers its messages in order of time.
 func (t *caseTree) deliver(ctx context.Context) error {
 	for {
 		messages, err := t.newMessages(ctx)
@@ -153,7 +158,8 @@ func (t *caseTree) deliver(ctx context.Context) error {
 	}
 }
 
-// addRequestedChildren adds the children that the delivery of a message has opened.
+// addRequestedChildren is called after msg has been delivered. It adds the child cases that msg has opened to the tree,
+// so that their timers fire too.
 func (t *caseTree) addRequestedChildren(ctx context.Context, msg *scheduler.Message) error {
 	for _, req := range msg.Entry.ChildRequests {
 		child, err := record.RelativeKey(msg.From, req.District, req.ID)
@@ -167,8 +173,9 @@ func (t *caseTree) addRequestedChildren(ctx context.Context, msg *scheduler.Mess
 	return nil
 }
 
-// newMessages returns the messages among the members' entries that were not checked yet, except those that the
-// delivery cursor of their district has passed.
+// newMessages returns the undelivered messages (entries that affect other cases) in the journals of the tree's cases.
+// It skips messages that the scheduler has already delivered in the real store. It advances each member's delivered
+// field, so that no entry is returned twice.
 func (t *caseTree) newMessages(ctx context.Context) (messages []scheduler.Message, err error) {
 	for i := range t.members {
 		sender := &t.members[i]
@@ -185,7 +192,7 @@ func (t *caseTree) newMessages(ctx context.Context) (messages []scheduler.Messag
 				return nil, err
 			}
 			sender.delivered = rec.Seq
-			if rec.Position <= deliveryCursor { // a scheduler has delivered it in the store
+			if rec.Position <= deliveryCursor { // the scheduler has already delivered it
 				continue
 			}
 
@@ -201,7 +208,8 @@ func (t *caseTree) newMessages(ctx context.Context) (messages []scheduler.Messag
 	return messages, nil
 }
 
-// refresh rereads the members that messages may have changed.
+// refresh updates t.members from the cases' current rows (the store's short records of the cases). It is called after
+// messages have been delivered, because a delivery may add entries to a case, change its timers or end it.
 func (t *caseTree) refresh(ctx context.Context) error {
 	for i := range t.members {
 		m := &t.members[i]
@@ -209,7 +217,7 @@ func (t *caseTree) refresh(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if row.Seq != m.seq { // otherwise m.wake may be more exact than the row's
+		if row.Seq != m.seq { // otherwise keep m.wake, the next timer, which may be more exact than the row's
 			m.seq = row.Seq
 			m.wake = row.Wake
 			m.isOpen = row.Outcome == ""
@@ -218,7 +226,10 @@ func (t *caseTree) refresh(ctx context.Context) error {
 	return nil
 }
 
-// fire fires the timers of a member up to now, and reports whether that wrote any entry.
+// fire fires one case's timers in memory, up to and including the given time. It updates the member m to match, and
+// reports whether any entries were added to the case.
+//
+// If the case's district has been relocated to another database, timers fire only up to the time of the relocation.
 func (t *caseTree) fire(ctx context.Context, m *member, now time.Time) (changed bool, err error) {
 	state, err := t.configLogs.Get(ctx, m.key.District)
 	if err != nil {
@@ -230,7 +241,8 @@ func (t *caseTree) fire(ctx context.Context, m *member, now time.Time) (changed 
 		return false, err
 	}
 
-	// This is set even if nothing fired. A wake that was too early would otherwise make run pick the member for ever.
+	// Update m.wake even if nothing fired. Otherwise the case would still look due, and [caseTree.run] would pick it
+	// for ever.
 	m.wake = result.Wake
 	if hasLeft := until.Before(now); hasLeft {
 		m.wake = time.Time{}
@@ -245,7 +257,7 @@ func (t *caseTree) fire(ctx context.Context, m *member, now time.Time) (changed 
 	m.isOpen = !result.After.Ended()
 	m.isLate = result.After.HasLateWork()
 
-	// Spare newMessages a read of the journal if it would find nothing.
+	// If no new entry is a message, mark the entries as checked, so that newMessages need not read the journal.
 	isMessage := func(e journal.Entry) bool { return scheduler.IsMessage(&e, m.hasParent) }
 	wasUpToDate := m.delivered == entries[0].Seq-1
 	if wasUpToDate && !slices.ContainsFunc(entries, isMessage) {
@@ -254,8 +266,10 @@ func (t *caseTree) fire(ctx context.Context, m *member, now time.Time) (changed 
 	return true, nil
 }
 
-// fireAll brings every member that is open or was late up to the projector's instant. That includes those without a
-// due timer, because the register may have changed since their last entry.
+// fireAll brings the cases in the tree up to the time t.until, and reports whether any entries were added.
+//
+// It visits every open case, even one with no timer due, because the district's configuration may have changed. It also
+// visits ended cases that missed a deadline, because a correction to the calendar can move that deadline.
 func (t *caseTree) fireAll(ctx context.Context) (changed bool, err error) {
 	for i := range t.members {
 		m := &t.members[i]

@@ -16,39 +16,42 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Overlay shows another store as it was at an instant, and keeps everything committed to
-// it in memory. It never writes to the store below: it refuses with store.ErrReadOnly the
-// writes that a query does not need. It is safe for concurrent use.
+// Overlay is a [store.Store] that shows an underlying store as it was at a fixed time. Commits to an Overlay stay in
+// memory, so a query can fire overdue timers without writing to the database. Most other writes return
+// [store.ErrReadOnly]. An Overlay is safe for concurrent use.
 //
-// An overlay serves one query, and spares it reads in two ways. It keeps the cases and private values that were read
-// last, so code that takes cases one by one costs nothing more once their page is loaded. And it reads the head of each
-// district once, and does not ask the store for what the head rules out.
+// Each Overlay serves one query. It caches recently read cases and their personal data. It also reads each district's
+// head (the [store.District] with its log positions) only once, and skips reads that the head shows to be unnecessary.
 type Overlay struct {
-	store.Store // the store below; every method that writes is overridden
+	store.Store // the underlying store; every method that writes is overridden
 
 	at      time.Time
 	past    bool
-	lastSeq map[store.Key]int64 // later entries of these cases are hidden
+	lastSeq map[store.Key]int64 // set by EndAt: the last visible entry of these cases
 
-	page    *cache.Recent[store.Key, store.Loaded]         // stored cases, as of the instant
-	private *cache.Recent[store.Key, []store.PrivateValue] // as the store below has them
+	page    *cache.Recent[store.Key, store.Loaded]         // recently read cases, as they were at the overlay's time
+	private *cache.Recent[store.Key, []store.PrivateValue] // recently read personal data, as stored
 
 	mu        sync.Mutex
-	districts map[string]store.District // as they were when first used; zero for one that did not exist
+	districts map[string]store.District // each district's head as first read; zero if the district did not exist
 	cases     map[store.Key]*overlayCase
 	log       map[string][]store.Record
 	commands  map[uuid.UUID]store.Record
-	erased    map[store.Key][]valueKey // the private values that are hidden
+	erased    map[store.Key][]valueKey // the personal values that Erase has hidden
 }
 
-// overlayCase is a case that was changed in memory. It has its whole journal, and only the new private values.
+// overlayCase is a case that has been changed in an [Overlay]. Loaded has the whole journal, including the stored
+// entries. The private field has only the personal values that were added in memory.
 type overlayCase struct {
 	store.Loaded
 	private []store.PrivateValue
 }
 
-// NewOverlay returns an overlay that hides everything later than at. If past is false, at
-// is now, and only concurrent commits of others are later.
+// NewOverlay returns an [Overlay] that shows an underlying store as it was at a given time. Later journal entries are
+// hidden.
+//
+// The past parameter says whether that time is in the past. If it is false, the overlay hides only commits that happen
+// during the query. It can then use the stored timers, cursors and case summaries, which describe the present.
 func NewOverlay(below store.Store, at time.Time, past bool) *Overlay {
 	return &Overlay{
 		Store:     below,
@@ -65,19 +68,21 @@ func NewOverlay(below store.Store, at time.Time, past bool) *Overlay {
 	}
 }
 
-// EndAt hides the entries of a case after seq, and makes its row the fold of the others, whatever row is stored.
-// Call it before using the overlay.
+// EndAt makes the overlay show a case as it was just after journal entry seq. Later entries are hidden, and the case's
+// row is recomputed from the remaining entries. Call EndAt before using the overlay.
 func (s *Overlay) EndAt(k store.Key, seq int64) { s.lastSeq[k] = seq }
 
-// Close leaves the store below open.
+// Close does nothing. The underlying store stays open.
 func (s *Overlay) Close() error { return nil }
 
-// Now returns the overlay's instant, as a virtual clock.
+// Now returns the overlay's fixed time, and reports that the clock is virtual.
 func (s *Overlay) Now(context.Context) (time.Time, bool, error) { return s.at, true, nil }
 
-// Districts returns the districts as they were when the overlay first used them.
+// Districts implements [store.Store]. It returns the log positions and cursors of the named districts, or of all
+// districts if no names are given. Each district is read from the underlying store once and then remembered, so the
+// whole query sees the same values.
 func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.District, err error) {
-	if len(names) == 0 { // the caller asks for all districts
+	if len(names) == 0 { // no names means all districts
 		heads, err := s.Store.Districts(ctx)
 		if err != nil {
 			return nil, err
@@ -94,14 +99,14 @@ func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.D
 
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	// Like any store, the overlay returns each district once and sorted, and leaves out those that do not exist. Such
-	// a one is pinned as the zero value.
+	// As the interface requires, return the districts sorted and without duplicates. Omit districts that do not exist,
+	// which are remembered as the zero value.
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		district := s.districts[name]
 		if district.Name == "" {
 			continue
 		}
-		if s.past { // the other fields describe background work and summaries as they are now, not at the instant
+		if s.past { // clear the fields about background work and summaries, which describe only the present
 			district = store.District{Name: name, Log: district.Log, ConfigLog: district.ConfigLog, Last: district.Last}
 		}
 		all = append(all, district)
@@ -109,9 +114,12 @@ func (s *Overlay) Districts(ctx context.Context, names ...string) (all []store.D
 	return all, nil
 }
 
-// pinHeads reads the heads of districts, unless that is done, which fixes where their logs end.
-// It must precede the reading of
-// their cases: an entry that is written later would otherwise be both in the log and projected.
+// pinHeads records where the logs of the named districts currently end, so that [Overlay.Log] ignores entries that are
+// appended later. A district that is already recorded keeps its position.
+//
+// Call pinHeads before reading any case of a district. Otherwise the scheduler could fire a timer after the case is
+// read, but before the end is recorded. The query would fire the same timer in memory, and the log would show its entry
+// twice.
 func (s *Overlay) pinHeads(ctx context.Context, names ...string) error {
 	s.mu.Lock()
 	unpinned := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
@@ -131,14 +139,15 @@ func (s *Overlay) pinHeads(ctx context.Context, names ...string) error {
 	return nil
 }
 
-// pin keeps the heads that were found of the named districts.
+// pin remembers the state of each named district, taken from found, for the rest of the query. A name that is missing
+// from found is remembered as the zero District, meaning that it does not exist.
 func (s *Overlay) pin(names []string, found []store.District) {
 	byName := make(map[string]store.District, len(found))
 	for _, district := range found {
 		byName[district.Name] = district
 	}
 
-	// Some of them may be pinned already, and the first one counts.
+	// If a district is already remembered, keep the earlier value.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, name := range names {
@@ -148,7 +157,8 @@ func (s *Overlay) pin(names []string, found []store.District) {
 	}
 }
 
-// head returns the head of a district as it was when the overlay first used it. It is zero for an unknown district.
+// head returns a district's log positions and cursors as they were when the overlay first read them. It returns the
+// zero District if the district does not exist.
 func (s *Overlay) head(ctx context.Context, district string) (store.District, error) {
 	if err := s.pinHeads(ctx, district); err != nil {
 		return store.District{}, err
@@ -159,7 +169,8 @@ func (s *Overlay) head(ctx context.Context, district string) (store.District, er
 	return s.districts[district], nil
 }
 
-// Commit keeps changes in memory.
+// Commit implements [store.Committer]. It applies the changes in memory only, where later reads through the overlay see
+// them. Nothing is written to the underlying store.
 func (s *Overlay) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	outcomes := make([]store.Outcome, len(changes))
 	for i := range changes {
@@ -178,8 +189,11 @@ func (s *Overlay) Commit(ctx context.Context, changes []store.Change) ([]store.O
 	return outcomes, nil
 }
 
-// commit keeps one valid change, unless it repeats a command that is in memory, or conflicts. current is its case as
-// it was loaded, which counts unless the case was changed in memory.
+// commit applies one validated change to a case in memory. The outcome is Replayed if the overlay has already applied
+// the same command, and Conflict if the case has changed since the change was prepared.
+//
+// The current parameter is the case as the caller loaded it. It is used only if the overlay has not changed that case
+// before.
 func (s *Overlay) commit(change *store.Change, current *store.Loaded) store.Outcome {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -191,14 +205,14 @@ func (s *Overlay) commit(change *store.Change, current *store.Loaded) store.Outc
 	changed := s.cases[key]
 	if changed == nil {
 		changed = &overlayCase{Loaded: *current}
-		changed.Journal = slices.Clip(changed.Journal) // others share the stored entries, so appending must copy them
+		changed.Journal = slices.Clip(changed.Journal) // the journal is shared, so force append to copy it
 	}
-	// The instant is compared too, as in every store; see [store.Change].
+	// Compare the time as well as the sequence number, as every store must; see [store.Change].
 	if changed.Seq != change.Expect || !changed.At.Equal(change.Since) {
 		return store.Outcome{Kind: store.Conflict, Seq: changed.Seq, ConfigLog: change.ConfigLog}
 	}
 
-	// The log in memory continues the stored log from its pinned end.
+	// Positions in memory continue from where the stored log ended when the overlay first read it.
 	position := s.districts[key.District].Log + int64(len(s.log[key.District])) + 1
 	for i, rec := range change.Entries {
 		rec.Case = key.Case
@@ -206,7 +220,8 @@ func (s *Overlay) commit(change *store.Change, current *store.Loaded) store.Outc
 		rec.Bytes = bytes.Clone(rec.Bytes)
 		changed.Journal = append(changed.Journal, rec)
 		s.log[key.District] = append(s.log[key.District], rec)
-		if rec.Command != uuid.Nil { // an entry that the engine wrote by itself, as for a timer, has no command id
+		// Entries that the engine writes by itself, such as for a timer, have no command id.
+		if rec.Command != uuid.Nil {
 			s.commands[rec.Command] = rec
 		}
 	}
@@ -217,7 +232,8 @@ func (s *Overlay) commit(change *store.Change, current *store.Loaded) store.Outc
 	return store.Outcome{Kind: store.Won, Seq: change.Row.Seq, Count: change.Row.Number.Count, Position: position}
 }
 
-// changed returns a copy of a case that was changed in memory, or nil.
+// changed returns a shallow copy of a case that has been changed in memory, or nil if the overlay has not changed that
+// case.
 func (s *Overlay) changed(k store.Key) *overlayCase {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -229,8 +245,8 @@ func (s *Overlay) changed(k store.Key) *overlayCase {
 	return &clone
 }
 
-// isLater reports whether an entry is later than the overlay's instant. One that cannot be decoded is not, so that
-// whoever reads its case finds the damage.
+// isLater reports whether a stored journal entry is dated after the overlay's time, and so must be hidden. It returns
+// false if the entry cannot be decoded, so that the damage stays visible to whoever reads the case.
 func (s *Overlay) isLater(rec store.Record) bool {
 	e, err := record.DecodeEntry(rec)
 	if err != nil {
@@ -239,8 +255,9 @@ func (s *Overlay) isLater(rec store.Record) bool {
 	return e.At.After(s.at)
 }
 
-// Log implements [store.Cases]. It yields the stored entries, and then those in memory. Hidden entries leave gaps in
-// the positions.
+// Log implements [store.Cases]. It yields a district's stored journal entries, followed by the entries that were
+// committed to the overlay in memory. Stored entries that the overlay hides, such as those after its time, leave gaps
+// in the positions.
 func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		for rec, err := range s.storedLog(ctx, district, after) {
@@ -264,8 +281,9 @@ func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Se
 	}
 }
 
-// storedLog yields the log of the store below up to its pinned end. It leaves out the entries that [Overlay.EndAt]
-// hides and, for a past instant, those that are later.
+// storedLog yields the entries of a district's log in the underlying store, starting after the given position. It stops
+// where the log ended when the overlay first read the district. It omits entries that [Overlay.EndAt] has hidden. If
+// the overlay shows a past time, it also omits entries after that time.
 func (s *Overlay) storedLog(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		head, err := s.head(ctx, district)
@@ -280,21 +298,23 @@ func (s *Overlay) storedLog(ctx context.Context, district string, after int64) i
 
 		for rec, err := range s.Store.Log(ctx, district, after) {
 			if err != nil {
-				// EndAt serves a query about a case as of an earlier entry, which must not fail over a damaged record
-				// that it leaves out. The stored log ends here in any case.
+				// Ignore damage to an entry that EndAt has hidden, because a query about an earlier entry must not fail
+				// over it. The stored log cannot be read beyond the error either way.
 				if !s.isCutOff(district, rec) {
 					yield(rec, err)
 				}
 				return
 			}
-			if rec.Position > end { // it was written since, and the positions after end belong to the log in memory
+			// Stop at entries that were written after the overlay first read the district. Their positions belong to
+			// the log in memory.
+			if rec.Position > end {
 				return
 			}
 			if s.isCutOff(district, rec) {
 				continue
 			}
 
-			// For the present, the pinned end stands in for the instant, so no entry has to be decoded.
+			// For the present, the check against end is enough, so entries need not be decoded.
 			isLater := s.past && s.isLater(rec)
 			if !isLater && !yield(rec, nil) {
 				return
@@ -303,13 +323,15 @@ func (s *Overlay) storedLog(ctx context.Context, district string, after int64) i
 	}
 }
 
-// isCutOff reports whether [Overlay.EndAt] hides a stored record.
+// isCutOff reports whether [Overlay.EndAt] has hidden a stored journal entry. EndAt shows a case as it was at a chosen
+// entry, by hiding all of the case's later entries.
 func (s *Overlay) isCutOff(district string, rec store.Record) bool {
 	last, isCut := s.lastSeq[store.Key{District: district, Case: rec.Case}]
 	return isCut && rec.Seq > last
 }
 
-// Command implements [store.Cases].
+// Command implements [store.Cases]. It returns the journal entry that was written for the command with the given id. It
+// looks in memory first, and then in the underlying store.
 func (s *Overlay) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
 	s.mu.Lock()
 	rec, ok := s.commands[command]
@@ -320,8 +342,10 @@ func (s *Overlay) Command(ctx context.Context, district string, command uuid.UUI
 	return s.Store.Command(ctx, district, command)
 }
 
-// Due implements [store.Timers]. For the present, it leaves out cases that were changed in memory. For a past
-// instant it returns every case that was open, because the timers of that time are unknown.
+// Due implements [store.Timers]. It returns one page of the cases that may have a timer due at or before now.
+//
+// If the overlay shows the present, Due omits cases that were changed in memory. If the overlay shows a past time, Due
+// returns every case that was open then, because the store does not record which timers were due in the past.
 func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (
 	due []store.Row, next store.PageKey, more bool, err error,
 ) {
@@ -335,7 +359,7 @@ func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey,
 		}
 
 		due, next, more, err = s.Store.Due(ctx, district, after, now, limit)
-		// The stored row of a changed case is out of date: its timer may have fired in memory already.
+		// Omit changed cases, because their stored rows are out of date: the timer may already have fired in memory.
 		isChanged := func(row store.Row) bool { return s.changed(record.KeyOf(&row)) != nil }
 		return slices.DeleteFunc(due, isChanged), next, more, err
 	}
@@ -347,12 +371,13 @@ func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey,
 	if len(due) < limit {
 		return due, after, false, nil
 	}
-	// These pages go by case id alone, so the time in the key is not read.
+	// These pages are ordered by case id alone, so the At field of the key is not used.
 	return due, store.PageKey{At: now, Case: due[limit-1].Case}, true, nil
 }
 
-// ConfigLog implements [store.Registers]. For a past instant, it yields only the records made before that instant,
-// which are those in force at it.
+// ConfigLog implements [store.ConfigLogs]. It yields the records of a district's configuration log after the given
+// position. If the overlay shows a past time, it yields only the records made strictly before that time, because a
+// record takes effect just after it is made.
 func (s *Overlay) ConfigLog(ctx context.Context, district string, after int64) iter.Seq2[store.ConfigLogRecord, error] {
 	return func(yield func(store.ConfigLogRecord, error) bool) {
 		for rec, err := range s.Store.ConfigLog(ctx, district, after) {
@@ -370,8 +395,11 @@ func (s *Overlay) ConfigLog(ctx context.Context, district string, after int64) i
 	}
 }
 
-// Private implements [store.PrivateValues]. For a past instant it leaves out the values of hidden entries, and cannot
-// bring back those that have been erased since.
+// Private implements [store.PrivateValues]. It returns the personal data of each case in ids, including values that
+// were added in memory, and excluding values hidden by [Overlay.Erase].
+//
+// If the overlay shows a past time, Private omits the values of later entries. It cannot bring back values that have
+// been erased from the store since that time.
 func (s *Overlay) Private(ctx context.Context, district string, ids []uuid.UUID) ([][]store.PrivateValue, error) {
 	keys := store.Keys(district, ids)
 	all, err := s.storedPrivate(ctx, keys)
@@ -379,8 +407,8 @@ func (s *Overlay) Private(ctx context.Context, district string, ids []uuid.UUID)
 		return nil, err
 	}
 
-	// A value belongs to an entry, and is hidden with it. For the present, only a concurrent commit or an entry after
-	// the cut of EndAt can be hidden. The rows are not read for that, so the values of such entries stay in.
+	// Hide the values of hidden entries. Skip this for the present, to avoid reading the cases. The values of a
+	// concurrent commit, or of an entry hidden by EndAt, then stay visible.
 	if s.past {
 		stored, err := s.loadStored(ctx, keys)
 		if err != nil {
@@ -397,15 +425,15 @@ func (s *Overlay) Private(ctx context.Context, district string, ids []uuid.UUID)
 		if changed := s.cases[key]; changed != nil {
 			all[i] = append(all[i], changed.private...)
 		}
-		// [Overlay.Erase] cannot delete from the store below, and only notes what to hide.
+		// [Overlay.Erase] cannot delete from the underlying store, so filter out the values that it has marked.
 		isErased := func(v store.PrivateValue) bool { return slices.Contains(s.erased[key], valueKey{v.Seq, v.Name}) }
 		all[i] = slices.DeleteFunc(all[i], isErased)
 	}
 	return all, nil
 }
 
-// storedPrivate returns the private values that the store below has of some cases of one district, in slices that the
-// caller may change. It reads only those that were not read lately.
+// storedPrivate returns each case's personal data from the underlying store, using a cache of recent reads. All keys
+// must belong to the same district. The returned slices are copies, which the caller may modify.
 func (s *Overlay) storedPrivate(ctx context.Context, keys []store.Key) ([][]store.PrivateValue, error) {
 	all, err := readThrough(s.private, keys, func(unknown []store.Key) ([][]store.PrivateValue, error) {
 		ids := make([]uuid.UUID, len(unknown))
@@ -420,13 +448,17 @@ func (s *Overlay) storedPrivate(ctx context.Context, keys []store.Key) ([][]stor
 	return all, err
 }
 
-// valueKey identifies a private value within its case.
+// valueKey identifies one personal value within a case, by the sequence number of its journal entry and its name.
 type valueKey struct {
 	seq  int64
 	name string
 }
 
-// Erase implements [store.PrivateValues] by hiding the values. The store below keeps them.
+// Erase implements [store.PrivateValues] without deleting anything from the underlying store. It hides a case's
+// personal values from later reads through the overlay, and returns how many values it hid.
+//
+// Each value belongs to a journal entry. The through parameter is a sequence number, and only values of entries up to
+// that number are hidden. If names are given, only the values with those names are hidden.
 func (s *Overlay) Erase(
 	ctx context.Context, district string, id uuid.UUID, through int64, names ...string,
 ) (int, error) {
@@ -449,7 +481,8 @@ func (s *Overlay) Erase(
 	return len(before) - len(after), err
 }
 
-// Cursor implements [store.Cursors]. For a past instant every cursor is 0.
+// Cursor implements [store.Cursors]. It returns how far a background task has read a district's log. If the overlay
+// shows a past time, it returns 0, because the stored cursors describe only the present.
 func (s *Overlay) Cursor(ctx context.Context, district, reader string) (int64, error) {
 	if s.past {
 		return 0, nil
@@ -457,7 +490,8 @@ func (s *Overlay) Cursor(ctx context.Context, district, reader string) (int64, e
 	return s.Store.Cursor(ctx, district, reader)
 }
 
-// Cursors implements [store.Cursors], as Cursor does.
+// Cursors implements [store.Cursors]. It returns how far each background task has read the logs of the given districts.
+// If the overlay shows a past time, it returns nil, because the stored positions describe only the present.
 func (s *Overlay) Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error) {
 	if s.past {
 		return nil, nil
@@ -465,7 +499,12 @@ func (s *Overlay) Cursors(ctx context.Context, districts ...string) (map[string]
 	return s.Store.Cursors(ctx, districts...)
 }
 
-// Summaries implements [store.Summaries]. A past instant has no summaries.
+// Summaries implements [store.Summaries]. It returns the stored case summaries that match q. Summaries are the
+// precomputed rows that lists and reports read.
+//
+// They describe only the present, so the result is nil if the overlay shows a past time. A query about the past must
+// read the journals instead, and its cost grows with the history. This is an exception to the project's rule that calls
+// do not slow down as history grows (law 9).
 func (s *Overlay) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
 	if s.past {
 		return nil, nil
@@ -473,7 +512,9 @@ func (s *Overlay) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.
 	return s.Store.Summaries(ctx, q)
 }
 
-// AwaitingAnswer implements [store.Summaries].
+// AwaitingAnswer implements [store.Summaries]. For each case with a finding (such as lateness) that still needs a
+// response, it returns who has yet to respond. If the overlay shows a past time, it returns nil, because the stored
+// case summaries describe only the present.
 func (s *Overlay) AwaitingAnswer(ctx context.Context, district string, since time.Time) (map[uuid.UUID]string, error) {
 	if s.past {
 		return nil, nil
@@ -481,7 +522,12 @@ func (s *Overlay) AwaitingAnswer(ctx context.Context, district string, since tim
 	return s.Store.AwaitingAnswer(ctx, district, since)
 }
 
-// Outdated implements [store.Summaries].
+// Outdated implements [store.Summaries]. It returns the ids of the cases whose stored summaries need recomputing. The
+// edition parameter is the current version number of summaries. A summary is outdated if it has a lower number, or if
+// its time for a refresh has come.
+//
+// It skips the database query if the district is known to have no such cases. It returns nil if the overlay shows a
+// past time, because summaries are not used then.
 func (s *Overlay) Outdated(
 	ctx context.Context, district string, edition int64, now time.Time, limit int,
 ) ([]uuid.UUID, error) {
@@ -499,34 +545,34 @@ func (s *Overlay) Outdated(
 	return s.Store.Outdated(ctx, district, edition, now, limit)
 }
 
-// Append is refused.
+// Append returns [store.ErrReadOnly].
 func (s *Overlay) Append(context.Context, string, int64, []store.ConfigLogRecord) error {
 	return store.ErrReadOnly
 }
 
-// PutDefinitions is refused.
+// PutDefinitions returns [store.ErrReadOnly].
 func (s *Overlay) PutDefinitions(context.Context, []store.Definition) error { return store.ErrReadOnly }
 
-// SetCursor is refused.
+// SetCursor returns [store.ErrReadOnly].
 func (s *Overlay) SetCursor(context.Context, string, string, int64, int64) error {
 	return store.ErrReadOnly
 }
 
-// Summarise is refused.
+// Summarise returns [store.ErrReadOnly].
 func (s *Overlay) Summarise(context.Context, string, string, int64, int64, []store.Summary) error {
 	return store.ErrReadOnly
 }
 
-// Lease is refused.
+// Lease returns [store.ErrReadOnly].
 func (s *Overlay) Lease(context.Context, string, uuid.UUID, time.Duration) (int64, error) {
 	return 0, store.ErrReadOnly
 }
 
-// SetSecret is refused.
+// SetSecret returns [store.ErrReadOnly].
 func (s *Overlay) SetSecret(context.Context, string, []byte) error { return store.ErrReadOnly }
 
-// Advance is refused: the instant is fixed.
+// Advance returns [store.ErrReadOnly], because the overlay's time is fixed.
 func (s *Overlay) Advance(context.Context, time.Time) error { return store.ErrReadOnly }
 
-// PutItems is refused.
+// PutItems returns [store.ErrReadOnly].
 func (s *Overlay) PutItems(context.Context, string, []store.Item) error { return store.ErrReadOnly }

@@ -13,8 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Load implements [store.Cases]. A case that was changed in memory is as it is there, and any other as it was at the
-// instant. The caller must not change the journals.
+// Load implements [store.Cases]. It returns the in-memory version of each case that has been changed through the
+// overlay. Other cases come from the underlying store, as they were at the overlay's time. The returned journals are
+// shared, and must not be modified.
 func (s *Overlay) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
 	all := make([]store.Loaded, len(keys))
 	var unchanged []store.Key
@@ -30,7 +31,8 @@ func (s *Overlay) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, e
 	if err != nil {
 		return nil, err
 	}
-	// A changed case has at least one entry, so the places that are still zero are those of stored, in the same order.
+	// Fill the remaining places from stored, in order. They are the places with Seq 0, because a changed case has at
+	// least one entry.
 	for i := range all {
 		if isUnchanged := all[i].Seq == 0; isUnchanged {
 			all[i] = stored[0]
@@ -40,8 +42,8 @@ func (s *Overlay) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, e
 	return all, nil
 }
 
-// loadStored returns cases of the store below as they were at the instant. It reads only those that were not read
-// lately.
+// loadStored returns cases from the underlying store as they were at the overlay's time, ignoring changes made in
+// memory. Recently read cases come from a cache.
 func (s *Overlay) loadStored(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
 	return readThrough(s.page, keys, func(unknown []store.Key) ([]store.Loaded, error) {
 		if err := s.pinHeads(ctx, districtsOf(unknown)...); err != nil {
@@ -55,8 +57,9 @@ func (s *Overlay) loadStored(ctx context.Context, keys []store.Key) ([]store.Loa
 	})
 }
 
-// readThrough returns value i for key i. It calls read once, for the keys that the cache lacks, unless it has them all.
-// Every value then counts as recently used.
+// readThrough returns the value for each key, in order, using recent as a read-through cache. It fetches all cache
+// misses with a single call of read, which must return one value per key. It then marks all the values as recently
+// used.
 func readThrough[V any](
 	recent *cache.Recent[store.Key, V], keys []store.Key, read func(unknown []store.Key) ([]V, error),
 ) ([]V, error) {
@@ -82,14 +85,14 @@ func readThrough[V any](
 		}
 	}
 
-	// The cached values are put again too, because Get does not keep a value from being evicted.
+	// Put the cache hits too, because Get does not protect a value from eviction.
 	for i, key := range keys {
 		recent.Put(key, values[i], 1)
 	}
 	return values, nil
 }
 
-// districtsOf returns the districts of some keys. They may repeat.
+// districtsOf returns the district names in keys. Only adjacent duplicates are removed.
 func districtsOf(keys []store.Key) []string {
 	districts := make([]string, len(keys))
 	for i, key := range keys {
@@ -98,23 +101,26 @@ func districtsOf(keys []store.Key) []string {
 	return slices.Compact(districts)
 }
 
-// hidesEntries reports whether a stored row may include entries that are hidden, or must be folded because EndAt has
-// asked for that.
+// hidesEntries reports whether the overlay may have to hide some of a case's journal entries. That is so if the case
+// has changed after the overlay's time, or if [Overlay.EndAt] has set a last visible entry for the case.
+//
+// The row is the store's short record of the case, as of its latest entry. If the result is true, the row must be
+// recomputed from the visible entries.
 func (s *Overlay) hidesEntries(row *store.Row) bool {
 	_, isCut := s.lastSeq[record.KeyOf(row)]
 	exists := row.Seq != 0
 	return exists && (isCut || row.At.After(s.at))
 }
 
-// asOf returns a case of the store below without the entries that are hidden, and with the row that it had then. It is
-// zero if the case did not exist yet.
+// asOf rewinds a stored case to the overlay's time. It drops later journal entries, and any that [Overlay.EndAt] has
+// hidden, and recomputes the row from the rest. It returns the zero value if the case did not exist yet.
 func (s *Overlay) asOf(stored store.Loaded) store.Loaded {
 	if !s.hidesEntries(&stored.Row) {
 		return stored
 	}
 
-	// The instants of a journal never decrease, so the hidden entries are its end. An entry that cannot be decoded does
-	// not count as later, so unless it lies in that end, folding the case reports it.
+	// Times in a journal never decrease, so cut the journal at the first hidden entry. An entry that cannot be decoded
+	// does not count as later. If it comes before the cut, replaying the journal reports it.
 	key := record.KeyOf(&stored.Row)
 	isHidden := func(rec store.Record) bool {
 		return s.isLater(rec) || s.isCutOff(key.District, rec)
@@ -123,7 +129,7 @@ func (s *Overlay) asOf(stored store.Loaded) store.Loaded {
 	if end := slices.IndexFunc(visible, isHidden); end >= 0 {
 		visible = slices.Clip(visible[:end])
 	} else if s.lacksEntries(&stored) {
-		return stored // folding it will say what is wrong
+		return stored // replaying the journal will report the damage
 	}
 	if len(visible) == 0 {
 		return store.Loaded{}
@@ -131,16 +137,22 @@ func (s *Overlay) asOf(stored store.Loaded) store.Loaded {
 
 	row, err := rowAfter(key, visible)
 	if err != nil {
-		// Damage to one case must not fail the whole load. The stored row stays, because a zero row would say that the
+		// Damage to one case must not fail the whole load. Keep the stored row, because a zero row would mean that the
 		// case does not exist.
 		return store.Loaded{Row: stored.Row, Damage: err}
 	}
-	row.Number = stored.Number // the number is not part of the fold
+	row.Number = stored.Number // the case number cannot be computed from the journal
 	return store.Loaded{Row: row, Journal: visible}
 }
 
-// lacksEntries reports whether a case, none of whose loaded entries is hidden, has lost some that may count. That is so
-// if its row is later than the instant. After EndAt the row does not count, and only damage before the cut does.
+// lacksEntries reports whether a case's journal is missing entries that the overlay needs, because of damage.
+// [Overlay.asOf] calls it when it expected to hide some entries, but found none to hide. It can have expected that for
+// two reasons:
+//
+//   - The store says that the case changed after the overlay's time. The entry for that change is missing, so the
+//     result is true.
+//   - [Overlay.EndAt] has set a last visible entry for the case, which may simply be its latest entry. The result is
+//     true only if damage ends the journal before that entry.
 func (s *Overlay) lacksEntries(stored *store.Loaded) bool {
 	last, isCut := s.lastSeq[record.KeyOf(&stored.Row)]
 	if !isCut {
@@ -149,7 +161,9 @@ func (s *Overlay) lacksEntries(stored *store.Loaded) bool {
 	return stored.Damage != nil && int64(len(stored.Journal)) < last
 }
 
-// rowAfter returns the row that a case had after the first records of its journal, without its number.
+// rowAfter rebuilds a case's row (the store's short record of the case) as it was at an earlier point. It replays the
+// given records, which are the journal up to that point. The row's Number is not set, because the journal does not
+// contain it.
 func rowAfter(key store.Key, records []store.Record) (store.Row, error) {
 	folded, err := record.FoldRecords(key, records)
 	if err != nil {
@@ -157,13 +171,14 @@ func rowAfter(key store.Key, records []store.Record) (store.Row, error) {
 	}
 
 	row, err := record.RowOf(folded.Case)
-	if !folded.Case.Ended() { // its next timer is unknown, so the row is due at once
+	if !folded.Case.Ended() { // Wake, the time of the next timer, is unknown, so make it due at once
 		row.Wake = row.At
 	}
 	return row, err
 }
 
-// Journal implements [store.Cases], from the case that [Overlay.Load] returns.
+// Journal implements [store.Cases]. It yields a case's journal entries, including those that were committed in memory.
+// The after parameter is a sequence number, and only later entries are yielded.
 func (s *Overlay) Journal(
 	ctx context.Context, district string, id uuid.UUID, after int64,
 ) iter.Seq2[store.Record, error] {
@@ -179,15 +194,15 @@ func (s *Overlay) Journal(
 				return
 			}
 		}
-		// A damaged journal is cut short. Without the error, the caller would take it for complete.
+		// A damaged journal is truncated. Report the damage, or the caller would think that the journal is complete.
 		if damage := loaded[0].Damage; damage != nil {
 			yield(store.Record{}, damage)
 		}
 	}
 }
 
-// Rows implements [store.Cases]. It returns the rows of the cases that [Overlay.Load] would, but loads a journal only
-// if hidesEntries holds for the stored row.
+// Rows implements [store.Cases]. It returns each case's row (the store's short record of the case), as [Overlay.Load]
+// does. Unlike Load, it reads a case's journal only if the stored row must be rewound to an earlier state.
 func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	rows := make([]store.Row, len(keys))
 	var unknown []store.Key
@@ -195,7 +210,7 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 	for i, key := range keys {
 		if changed := s.changed(key); changed != nil {
 			rows[i] = changed.Row
-		} else if loaded, isLoaded := s.page.Get(key); isLoaded { // the page has cases as of the instant already
+		} else if loaded, isLoaded := s.page.Get(key); isLoaded { // cached cases are already rewound
 			rows[i] = loaded.Row
 		} else {
 			unknown = append(unknown, key)
@@ -206,7 +221,8 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 		return rows, nil
 	}
 
-	// The end of a log is fixed before its cases are read, or a new entry could be both in the log and projected.
+	// Fix the end of the log before reading cases. Otherwise a concurrent entry could appear both in the stored log and
+	// in memory.
 	if err := s.pinHeads(ctx, districtsOf(unknown)...); err != nil {
 		return nil, err
 	}
@@ -224,10 +240,11 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 	return rows, nil
 }
 
-// rewind replaces rows of the store below with those of the instant. A case that did not exist yet gets the zero row.
+// rewind modifies stored rows (the store's short records of cases) in place, so that they show their cases as of the
+// overlay's time. A case that did not exist yet gets the zero row.
 func (s *Overlay) rewind(ctx context.Context, rows []store.Row) error {
 	var keys []store.Key
-	places := map[store.Key][]int{} // a caller of Rows may name a case twice
+	places := map[store.Key][]int{} // the indexes in rows; a case may occur more than once
 	for i := range rows {
 		if !s.hidesEntries(&rows[i]) {
 			continue
@@ -251,17 +268,21 @@ func (s *Overlay) rewind(ctx context.Context, rows []store.Row) error {
 	return nil
 }
 
-// List implements [store.Cases]. It merges the stored rows, as of the instant, with those that were changed in memory.
+// List implements [store.Cases]. It returns the rows (the store's short records) of up to query.Limit matching cases,
+// sorted by case id. It merges the stored cases, as they were at the overlay's time, with the cases that were changed
+// or opened in memory.
 func (s *Overlay) List(ctx context.Context, query store.Query) ([]store.Row, error) {
 	if query.Limit < 1 {
 		return nil, fmt.Errorf("%w: limit %d", store.ErrInvalid, query.Limit)
 	}
-	// The end of the log is fixed before its cases are read, or a new entry could be both in the log and projected.
+	// Fix the end of the log before reading cases. Otherwise a concurrent entry could appear both in the stored log and
+	// in memory.
 	if err := s.pinHeads(ctx, query.District); err != nil {
 		return nil, err
 	}
 
-	// The store below cannot select by status, because a case may have had another at the instant.
+	// Do not let the underlying store filter by status, because a case may have had a different status at the overlay's
+	// time.
 	below := store.Query{District: query.District, After: query.After, Limit: query.Limit}
 	var found []store.Row
 	for more := true; more && len(found) < query.Limit; {
@@ -275,8 +296,8 @@ func (s *Overlay) List(ctx context.Context, query store.Query) ([]store.Row, err
 		}
 		found = append(found, unchanged...)
 
-		// The cases in memory are added for the range of ids that the page covers. The last page covers all the
-		// remaining ids, because a child that was opened in memory may have a higher one than any stored case.
+		// Add the in-memory cases whose ids fall in this page's range. The last page covers all remaining ids, because
+		// a child opened in memory may have a higher id than any stored case.
 		more = len(page) == below.Limit
 		upTo := uuid.Max
 		if more {
@@ -290,8 +311,9 @@ func (s *Overlay) List(ctx context.Context, query store.Query) ([]store.Row, err
 	return found[:min(query.Limit, len(found))], nil
 }
 
-// unchangedRows returns the rows of a stored page as they were at the instant, if they matched the query then. It
-// leaves out the cases that were changed in memory.
+// unchangedRows filters one page of stored rows for [Overlay.List]. It recomputes each row as it was at the overlay's
+// time, and keeps the row if the case then existed and matched query.Status. It omits cases that were changed in
+// memory, because List adds those separately.
 func (s *Overlay) unchangedRows(ctx context.Context, query *store.Query, page []store.Row) ([]store.Row, error) {
 	isChanged := func(row store.Row) bool { return s.changed(record.KeyOf(&row)) != nil }
 	rows := slices.DeleteFunc(slices.Clone(page), isChanged)
@@ -301,8 +323,9 @@ func (s *Overlay) unchangedRows(ctx context.Context, query *store.Query, page []
 	return slices.DeleteFunc(rows, func(row store.Row) bool { return row.Seq == 0 || !matchesStatus(query, &row) }), nil
 }
 
-// changedRows returns the matching rows that were changed in memory and whose ids are in
-// (after, upTo].
+// changedRows returns the rows (the store's short records) of the cases that were changed in memory and match the
+// query's district and status. [Overlay.List] merges them into one page of stored cases, so only case ids in the range
+// (after, upTo] are included.
 func (s *Overlay) changedRows(query *store.Query, after, upTo uuid.UUID) (rows []store.Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -324,13 +347,16 @@ func matchesStatus(query *store.Query, row *store.Row) bool {
 	return wantsEnded == hasEnded
 }
 
-// Followers implements [store.Cases]. For a past instant, it leaves out the cases that were opened later.
+// Followers implements [store.Cases]. It returns the ids of the later cases that refer back to a given case, such as an
+// appeal against its decision or a repeated application. If the overlay shows a past time, it omits cases that were
+// opened after that time.
 func (s *Overlay) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
 	ids, err := s.Store.Followers(ctx, district, id)
 	if err != nil {
 		return nil, err
 	}
-	// For the present, only a concurrent commit can be later, so the rows are not read and such a follower stays in.
+	// If the overlay shows the present, only a case opened during the query could be too new. That is not worth reading
+	// the rows for.
 	if !s.past {
 		return ids, nil
 	}

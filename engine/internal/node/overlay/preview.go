@@ -17,33 +17,38 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Previewer says what a change of a register would do to the cases. It is safe for concurrent use.
+// Previewer predicts how a change to a district's configuration, such as its staff or calendar, would affect existing
+// cases. It is used for dry runs, and is safe for concurrent use.
 type Previewer struct {
 	cases     *txn.Cases
 	scheduler *scheduler.Scheduler
 }
 
-// NewPreviewer returns a previewer that reads the cases which a scheduler would correct.
+// NewPreviewer returns a Previewer. It uses the scheduler only to list the cases that a configuration change may
+// affect.
 func NewPreviewer(cases *txn.Cases, s *scheduler.Scheduler) *Previewer {
 	return &Previewer{cases: cases, scheduler: s}
 }
 
-// Preview returns the adjustments that [scheduler.Scheduler.Correct] would make for a change of the register from state
-// to next. It adds the open cases that wait for an officer who gets new leave, or that lose the last officer in the
-// holder's role or the last who may make one of the holder's moves. since is the time of the change's first record.
-// It writes nothing.
+// Preview reports how a proposed change to a district's configuration would affect its cases. It writes nothing. The
+// state parameter is the current configuration, and the next parameter is the proposed one. The since parameter is the
+// time of the change's first record. Effects dated before it belong to earlier changes, and are not reported.
+//
+// The result lists the reassignments and new due dates that [scheduler.Scheduler.Correct] would make. It also lists
+// open cases that would be held up, either by an officer's newly recorded leave, or because no officer would be left to
+// act.
 func (p *Previewer) Preview(
 	ctx context.Context, state, next *configlog.State, since time.Time,
 ) (all []scheduler.Adjustment, err error) {
 	newLeave := addedLeave(state, next)
 	zone := next.LatestCalendar().Zone()
-	now := next.At.Add(calendar.Tick) // a record counts only after its instant
+	now := next.At.Add(calendar.Tick) // a record takes effect just after its own time
 
 	for read, err := range p.cases.Each(ctx, scheduler.EachRow(p.scheduler.CasesToCorrect(ctx, next, state.Position))) {
 		if err != nil {
 			return nil, err
 		}
-		if read.Err != nil { // a damaged case raises an alert, and must not keep its district from being changed
+		if read.Err != nil { // a damaged case raises its own alert, and must not block the change
 			continue
 		}
 		row := read.Row
@@ -58,14 +63,14 @@ func (p *Previewer) Preview(
 
 		before := step{machine: machine, org: state.Timeline, file: file, at: now}
 		file = decision.After()
-		// An ended case waits for nobody, so neither leave nor a vacancy concerns it.
+		// An ended case cannot be held up by leave or by a vacancy.
 		if file.Ended() {
 			continue
 		}
 		after := step{machine: machine, org: next.Timeline, file: file, at: now}
 
-		// A case that waits for an officer on new leave is reported for that leave, with the move that it blocks, if
-		// any. It counts as vacant as well only if it loses the last officer in the role.
+		// If leave holds the case up, report that leave and any transition that it blocks. Report a vacancy as well
+		// only if the case loses the last officer in its role.
 		leave, blocked := after.findLeave(newLeave, zone)
 		isVacant := losesLastInRole(before, after) || (leave == nil && losesTransition(before, after))
 		if leave == nil && !isVacant {
@@ -86,7 +91,9 @@ func (p *Previewer) Preview(
 	return all, nil
 }
 
-// addedLeave returns the leave that next has and state lacks, unless it is over.
+// addedLeave returns the periods of officers' leave that a configuration change adds. The state parameter is the
+// configuration before the change, and the next parameter is the configuration after it. Leave that ended before the
+// day of the change is omitted, because it cannot hold up a case.
 func addedLeave(state, next *configlog.State) []organisation.Leave {
 	today := next.LatestCalendar().DateOf(next.At)
 	known := state.Timeline.Latest().Leave()
@@ -96,8 +103,9 @@ func addedLeave(state, next *configlog.State) []organisation.Leave {
 	})
 }
 
-// losesLastInRole reports whether a change leaves a case in a unit where nobody has the holder's role. A unit that was
-// vacant before does not count.
+// losesLastInRole reports whether a configuration change leaves nobody to handle a case. A case is assigned to a role
+// in a unit, and the result is true if no officer has that role there after the change. If the unit already existed and
+// the role was already vacant, the change is not the cause, and the result is false.
 func losesLastInRole(before, after step) bool {
 	assignee := after.file.Assignee
 	if len(after.org.Latest().OfficersInRole(assignee.Unit, assignee.Role)) > 0 {
@@ -109,12 +117,14 @@ func losesLastInRole(before, after step) bool {
 	return isNewUnit || len(old.OfficersInRole(assignee.Unit, assignee.Role)) > 0
 }
 
-// losesTransition reports whether the holder's officers could make a move before a change, and cannot after it.
+// losesTransition reports whether a configuration change removes an action from a case. That is so if some officer in
+// the assigned unit and role could take a transition before the change, and none can take it afterwards.
 func losesTransition(before, after step) bool {
 	return firstLost(before.transitionsOf(before.officers()), after.transitionsOf(after.officers())) != nil
 }
 
-// step is the current step of an open case, in an organisation at an instant.
+// step is an open case together with one version of its district's staff and units, at a given time.
+// [Previewer.Preview] compares two steps to find out who can act on the case before and after a configuration change.
 type step struct {
 	machine *procedure.Machine
 	org     *organisation.Timeline
@@ -122,7 +132,8 @@ type step struct {
 	at      time.Time
 }
 
-// officers returns those who have the holder's role in the holding unit, and their substitutes.
+// officers returns the officers who have the case's current role in the unit to which the case is assigned. It adds the
+// substitutes who stand in for those officers during leave. An officer may appear more than once.
 func (s step) officers() []string {
 	org := s.org.At(s.at)
 	assignee := s.file.Assignee
@@ -139,7 +150,9 @@ func (s step) officers() []string {
 	return officers
 }
 
-// transitionsOf returns the holder's moves that any of some officers may make, except those that the applicant may make too.
+// transitionsOf returns the transitions that at least one of the given officers could take as the person handling the
+// case. It omits transitions that the applicant can also take, because those do not depend on staff. The result may
+// contain duplicates.
 func (s step) transitionsOf(officers []string) (transitions []*procedure.Transition) {
 	for _, officer := range officers {
 		for _, option := range decider.OptionsFor(s.machine, s.org, s.file, officer, "", s.at) {
@@ -153,7 +166,7 @@ func (s step) transitionsOf(officers []string) (transitions []*procedure.Transit
 	return transitions
 }
 
-// firstLost returns the first move of before that after lacks, or nil.
+// firstLost returns the first transition that is in before but not in after, or nil if there is none.
 func firstLost(before, after []*procedure.Transition) *procedure.Transition {
 	for _, transition := range before {
 		if !slices.Contains(after, transition) {
@@ -163,9 +176,13 @@ func firstLost(before, after []*procedure.Transition) *procedure.Transition {
 	return nil
 }
 
-// findLeave returns a leave of the officer whom the case waits for, or nil. That is its holder or, if it is
-// unclaimed, one whose work no colleague can do. blocked is a move that nobody can make when the leave
-// begins, or nil. A leave that blocks a move is preferred.
+// findLeave checks whether any of the given periods of leave would hold up the case. If an officer has claimed the
+// case, that officer's leave holds it up. An unclaimed case is held up only if no colleague can do the absent officer's
+// work.
+//
+// The found result is the period that holds up the case, or nil. The blocked result is a transition that none of the
+// remaining officers could take when that period begins, or nil. If several periods qualify, one that blocks a
+// transition is preferred.
 func (s step) findLeave(
 	leaves []organisation.Leave, zone calendar.Zone,
 ) (found *organisation.Leave, blocked *procedure.Transition) {
@@ -181,8 +198,8 @@ func (s step) findLeave(
 		}
 
 		org := during.org.At(during.at)
-		// The officer is left out by name, because AwayUntil can miss them: for a leave of some hours a day, today's
-		// hours may be over already.
+		// Exclude the absent officer explicitly, because AwayUntil can miss them. If the leave covers only some hours
+		// of each day, today's hours may already be over.
 		present := slices.DeleteFunc(officers, func(officer string) bool {
 			return officer == leave.Officer || !org.AwayUntil(officer, during.at).IsZero()
 		})
@@ -190,9 +207,9 @@ func (s step) findLeave(
 			return leave, lost
 		}
 
-		// No move is blocked. A claimed case waits for its holder all the same, but an unclaimed one only if no
-		// colleague in the role is present. The first such leave is kept, and the search goes on for one that blocks a
-		// move.
+		// No transition is blocked. A claimed case still waits for its officer, but an unclaimed case waits only if no
+		// colleague in the role is present. Remember the first such leave, and keep looking for leave that blocks a
+		// transition.
 		hasColleague := slices.ContainsFunc(present, func(officer string) bool {
 			return org.HasRole(officer, assignee.Unit, assignee.Role)
 		})
@@ -203,8 +220,11 @@ func (s step) findLeave(
 	return found, nil
 }
 
-// atStartOf returns the step at the time of day at which a leave begins, on its first day that is not past. If that
-// is before the step's own instant, the step keeps its instant.
+// atStartOf returns a copy of s with its time moved forward to the start of an officer's leave. The caller can then see
+// who would be at work during the leave.
+//
+// Leave can cover several days, or certain hours on each of them. If its first day has passed, atStartOf uses its
+// starting hour on the current day. The time never moves backwards.
 func (s step) atStartOf(leave *organisation.Leave, zone calendar.Zone) step {
 	timeOfDay := 0
 	if len(leave.Hours) > 0 {

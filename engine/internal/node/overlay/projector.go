@@ -1,9 +1,13 @@
-// Package overlay does the work of the scheduler in memory, so that a query writes nothing and does not depend on
-// whether that work has been done.
+// Package overlay lets queries and dry runs work on an in-memory layer over the real store. A query can thus apply
+// pending background work, such as an overdue timer, without writing anything. Its result does not depend on whether
+// the scheduler has caught up.
 //
-// An [Overlay] shows a store as it was at an instant, and keeps what is committed to it in memory. A [Projector] fires
-// the timers and delivers the messages that were due by then, with the same code that would write them. A [Previewer]
-// says what a change of a register would do to the cases.
+// An [Overlay] shows a store as it was at a given time, and keeps commits in memory. A [Projector] fires the timers and
+// delivers the messages that were due by that time, with the same code as the scheduler. This is called projecting a
+// case.
+//
+// A dry run of a configuration change writes to a [Rehearsal], and a [Previewer] reports how the change would affect
+// cases.
 package overlay
 
 import (
@@ -26,27 +30,30 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Config has the parts of a node over an [Overlay] that a [Projector] works with. That node delivers messages
-// instantly, and has a virtual clock that shows the overlay's instant.
+// Config holds the dependencies of a [Projector]. They must all be components that were built for one query, with an
+// [Overlay] as their store. Such components deliver messages without delay, and their clock is stopped at the overlay's
+// time.
 type Config struct {
-	// Store is the overlay.
+	// Store is the Overlay.
 	Store store.Store
-	// Districts checks that the district of a case's relative answers.
+	// Districts checks that the district of a parent or child case is reachable.
 	Districts *directory.Districts
 	// ConfigLogs supplies the organisation and calendar of each district.
 	ConfigLogs *directory.ConfigLogs
 	// Cases reads cases and fires their timers.
 	Cases *txn.Cases
-	// Scheduler lists the cases that a change of a register may concern. It is not run.
+	// Scheduler lists the cases that a configuration change may affect. Its background loop is never started.
 	Scheduler *scheduler.Scheduler
 	// Relay delivers the messages between cases.
 	Relay *scheduler.Relay
 }
 
-// Projector brings cases up to an instant in memory, for a query. It commits to an
-// [Overlay] whatever was due but not yet written. Events happen at their own instants, in
-// order, and messages arrive at once, as if a node had swept and delivered all the time.
-// So no answer depends on whether one did. It is safe for concurrent use.
+// Projector brings cases up to date in memory before a query reads them. It fires the timers, delivers the messages
+// between cases and applies the configuration changes that were due by the query's time. The resulting entries are
+// committed to an [Overlay].
+//
+// Events are applied in order, each at the time when it was due, and messages arrive without delay. A query therefore
+// gives the same result whether or not the scheduler has caught up. A Projector is safe for concurrent use.
 type Projector struct {
 	store      store.Store
 	districts  *directory.Districts
@@ -64,8 +71,8 @@ type Projector struct {
 	errs         concurrent.Errors
 }
 
-// NewProjector returns a projector that works up to the instant until. isPast says that until is
-// in the past, where the store does not know which cases were due.
+// NewProjector returns a Projector that applies the pending work that was due at or before until. Set isPast if until
+// is in the past. The store does not record which work was pending then, so every case that was open has to be checked.
 func NewProjector(config Config, until time.Time, isPast bool) *Projector {
 	return &Projector{
 		store:        config.Store,
@@ -81,33 +88,39 @@ func NewProjector(config Config, until time.Time, isPast bool) *Projector {
 	}
 }
 
-// Err returns the errors of the cases that could not be projected. Those cases are shown
-// as they were written.
+// Err returns the errors of the cases that could not be brought up to date, or nil. Such errors do not stop a query,
+// which sees those cases without some or all of their pending work.
 func (p *Projector) Err() error { return p.errs.Join() }
 
-// Missing returns the districts that were the reason for such an error because they did not answer.
-// They may repeat.
+// Missing returns the unreachable districts that kept some cases from being brought up to date; see [Projector.Err].
+// The result may contain duplicates.
 func (p *Projector) Missing() []string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return slices.Clone(p.missing)
 }
 
-// Cases brings some distinct cases and their relatives up to the instant.
+// Cases brings the given cases up to date in memory, by applying due timers, undelivered messages and configuration
+// changes. Their parent and child cases are updated too. The keys must be distinct.
 func (p *Projector) Cases(ctx context.Context, keys ...store.Key) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.projectAll(ctx, keys)
 }
 
-// LoadWithRelatives loads a page of distinct cases, then their parents, children and replaced cases, then theirs, and
-// so on, with one read for each level, district and page. The overlay keeps the latest, so reading them one by one
-// usually costs nothing afterwards. It leaves out the relatives in a district that does not answer.
+// LoadWithRelatives prefetches a page of cases into the overlay's cache, so that reading them one by one afterwards
+// usually needs no database access. The keys must be distinct.
+//
+// It also loads each case's parent and children, recursively. If a case replaces one that was cancelled as a mistake,
+// the cancelled case is loaded too. Related cases in unreachable districts are skipped.
 func (p *Projector) LoadWithRelatives(ctx context.Context, page []store.Key) error {
 	return p.visitWithRelatives(ctx, page, func(*txn.Read) {})
 }
 
-// visitWithRelatives is [Projector.LoadWithRelatives], and passes each case that could be read to visit.
+// visitWithRelatives loads the given cases and, recursively, the cases related to them. The related cases are a case's
+// parent, its children, and any cancelled case that it replaces. They are read breadth first, in batches.
+//
+// The visit function is called once for each case. Missing and damaged cases are skipped.
 func (p *Projector) visitWithRelatives(ctx context.Context, page []store.Key, visit func(*txn.Read)) error {
 	isKnown := map[store.Key]bool{}
 	for _, key := range page {
@@ -123,8 +136,8 @@ func (p *Projector) visitWithRelatives(ctx context.Context, page []store.Key, vi
 			}
 
 			for i := range cases {
-				// A missing or damaged case is no error here. This only loads ahead, and whoever needs the case finds
-				// out.
+				// Ignore a missing or damaged case. This is only a prefetch, and whoever needs the case gets the error
+				// later.
 				if cases[i].Err != nil {
 					continue
 				}
@@ -137,8 +150,11 @@ func (p *Projector) visitWithRelatives(ctx context.Context, page []store.Key, vi
 	return nil
 }
 
-// newRelatives returns the parent, the children and the replaced case of a case, if they are not known yet and their
-// districts answer, and marks them as known. It reports no error, because it serves only to load ahead.
+// newRelatives returns the keys of the cases to prefetch after a given case. These are its parent, its children, and
+// any cancelled case that it replaces.
+//
+// The isKnown set holds the keys that have been seen so far. newRelatives skips those keys, and adds the new ones to
+// the set. It silently omits invalid references and unreachable districts, because prefetching is only an optimisation.
 func (p *Projector) newRelatives(ctx context.Context, read *txn.Read, isKnown map[store.Key]bool) (keys []store.Key) {
 	own := record.KeyOf(&read.Row)
 	for _, ref := range append(read.Case.Relatives(), read.Case.Sources()...) {
@@ -158,7 +174,8 @@ func (p *Projector) newRelatives(ctx context.Context, read *txn.Read, isKnown ma
 	return keys
 }
 
-// projectAll projects some distinct cases, which it loads a page at a time.
+// projectAll brings the given cases up to date in memory, skipping those that are already done. It prefetches them a
+// page at a time. The keys must be distinct, and the caller must hold p.mu.
 func (p *Projector) projectAll(ctx context.Context, keys []store.Key) error {
 	todo := slices.DeleteFunc(slices.Clone(keys), func(key store.Key) bool { return p.done[key] })
 	for page := range slices.Chunk(todo, txn.PageSize) {
@@ -174,10 +191,14 @@ func (p *Projector) projectAll(ctx context.Context, keys []store.Key) error {
 	return nil
 }
 
-// loadForProjection is [Projector.LoadWithRelatives] that also loads the private values which undelivered messages hand
-// on: those of a parent whose child is not opened yet, and those of an ended child whose parent still waits for it.
+// loadForProjection prefetches what is needed to bring a page of cases up to date: the cases, their related cases, and
+// some personal data.
+//
+// Personal data is needed when a pending message will copy it. That happens in two situations. A parent passes data to
+// a child case that has not been opened yet. An ended child returns data to a parent that is still waiting for the
+// result.
 func (p *Projector) loadForProjection(ctx context.Context, page []store.Key) error {
-	loaded := map[string]*casefile.Case{} // by id
+	loaded := map[string]*casefile.Case{} // by case id
 	err := p.visitWithRelatives(ctx, page, func(read *txn.Read) { loaded[read.Case.ID] = read.Case })
 	if err != nil {
 		return err
@@ -188,7 +209,7 @@ func (p *Projector) loadForProjection(ctx context.Context, page []store.Key) err
 	for _, parent := range loaded {
 		for i := range parent.Children {
 			requested := &parent.Children[i]
-			if requested.Outcome != "" { // the parent has learnt of the child's end, so nothing is left to hand on
+			if requested.Outcome != "" { // the parent already has the child's result
 				continue
 			}
 
@@ -201,8 +222,8 @@ func (p *Projector) loadForProjection(ctx context.Context, page []store.Key) err
 	}
 
 	for district, ids := range senders {
-		// The overlay keeps the values, so the result is not needed here. Damaged values must fail only the delivery
-		// that needs them, which then reads them alone.
+		// Discard the result, since the overlay caches it. Ignore damaged values, which should fail only the delivery
+		// that needs them. That delivery reads them again.
 		_, err := p.store.Private(ctx, district, store.Distinct(ids, len(ids)))
 		if err != nil && !errors.Is(err, store.ErrCorrupt) {
 			return err
@@ -211,8 +232,10 @@ func (p *Projector) loadForProjection(ctx context.Context, page []store.Key) err
 	return nil
 }
 
-// District brings the cases of a district up to the instant, unless an earlier call has done so. A failure that
-// concerns only one case tree is not returned, but left to [Projector.Err].
+// District brings all cases of a district up to date in memory, by applying due timers, undelivered messages and
+// configuration changes. After a successful call, further calls for the same district do nothing.
+//
+// An error that affects only one case and its related cases is not returned, but is available from [Projector.Err].
 func (p *Projector) District(ctx context.Context, district string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -223,8 +246,8 @@ func (p *Projector) District(ctx context.Context, district string) error {
 	if err := p.projectDue(ctx, district); err != nil {
 		return err
 	}
-	// In the past, every open case has counted as due, and has taken the messages of its relatives with it. The
-	// delivery cursor is 0 there, so this step would read the whole log.
+	// Skip this step if the query is about a past time. projectDue has then visited every open case, and has delivered
+	// the messages. No delivery position is stored for the past, so the step would read the whole log.
 	if !p.past {
 		if err := p.projectUndelivered(ctx, district); err != nil {
 			return err
@@ -238,7 +261,8 @@ func (p *Projector) District(ctx context.Context, district string) error {
 	return nil
 }
 
-// projectDue projects the cases that have a timer which is due by the instant; see [Overlay.Due].
+// projectDue finds the cases of a district that may have a timer due at or before p.until, and brings them up to date
+// in memory. See [Overlay.Due].
 func (p *Projector) projectDue(ctx context.Context, district string) error {
 	var after store.PageKey
 	for {
@@ -257,7 +281,8 @@ func (p *Projector) projectDue(ctx context.Context, district string) error {
 	}
 }
 
-// projectUndelivered projects the cases that may have sent a message which is not delivered yet.
+// projectUndelivered delivers, in memory, the messages between cases that the scheduler has not delivered yet. It reads
+// the district's log from the position that the scheduler has reached, and brings each sending case up to date.
 func (p *Projector) projectUndelivered(ctx context.Context, district string) error {
 	delivered, err := p.deliveredUpTo(ctx, district)
 	if err != nil {
@@ -271,9 +296,9 @@ func (p *Projector) projectUndelivered(ctx context.Context, district string) err
 		}
 		entry, err := record.DecodeEntry(rec)
 		if err != nil {
-			continue // an unreadable entry is reported when the journal of its case is read
+			continue // the damage is reported when the case's journal is read
 		}
-		if !scheduler.IsMessage(&entry, true) { // the log does not show whether the case has a parent
+		if !scheduler.IsMessage(&entry, true) { // assume a parent, since the log does not show whether there is one
 			continue
 		}
 		senders = append(senders, rec.Case)
@@ -281,15 +306,15 @@ func (p *Projector) projectUndelivered(ctx context.Context, district string) err
 	return p.projectAll(ctx, store.Keys(district, store.Distinct(senders, len(senders))))
 }
 
-// projectUncorrected projects the cases that a new record of the register may concern and has
-// not reached yet.
+// projectUncorrected applies, in memory, the changes to a district's configuration that the scheduler has not yet
+// applied to its cases. For example, a new holiday moves due dates, and a reorganisation reassigns cases.
 func (p *Projector) projectUncorrected(ctx context.Context, district string) error {
 	found, err := p.store.Districts(ctx, district)
 	if err != nil {
 		return err
 	}
-	// Usually the scheduler has applied the whole register, which then need not be read. A district that was not found
-	// goes on, so that Refresh reports it.
+	// Usually the scheduler has applied every record, so the configuration log need not be read. If the district was
+	// not found, continue, so that Refresh reports the error.
 	var corrected int64
 	if len(found) > 0 {
 		corrected = found[0].Corrected
@@ -299,18 +324,18 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 	}
 
 	state, err := p.configLogs.Refresh(ctx, district)
-	if p.past && errors.Is(err, directory.ErrNoDistrict) { // it did not exist yet
+	if p.past && errors.Is(err, directory.ErrNoDistrict) { // the district did not exist yet
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	if corrected >= state.Changed { // the new records concern no case, like that of an API token
+	if corrected >= state.Changed { // the new records affect no case, as when they only add an API token
 		return nil
 	}
 
 	candidates := p.scheduler.CasesToCorrect
-	if p.past { // every open case has counted as due, so only the ended ones are left
+	if p.past { // projectDue has already handled every open case, so only ended cases are left
 		candidates = p.scheduler.CasesToRecount
 	}
 	for rows, err := range candidates(ctx, state, corrected) {
@@ -324,7 +349,7 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 
 		var behind []store.Key
 		for _, read := range page {
-			if read.Err != nil { // a damaged case cannot be projected
+			if read.Err != nil { // a damaged case cannot be brought up to date
 				continue
 			}
 			if decider.IsBehindConfigLog(state, state.Timeline, read.Case, p.until) {
@@ -338,7 +363,9 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 	return nil
 }
 
-// deliveredUpTo returns the delivery cursor of a district, as it was when the query first read its head.
+// deliveredUpTo returns the position in a district's log up to which the scheduler has delivered the messages between
+// cases. The value is read once per query. It is 0 if the district does not exist, or if the query is about a past
+// time.
 func (p *Projector) deliveredUpTo(ctx context.Context, district string) (int64, error) {
 	found, err := p.store.Districts(ctx, district)
 	if err != nil {
@@ -350,27 +377,30 @@ func (p *Projector) deliveredUpTo(ctx context.Context, district string) (int64, 
 	return found[0].Delivered, nil
 }
 
-// project brings a case and its relatives up to the instant, once. It returns a failure only if the store is
-// unavailable or ctx has ended. Any other goes to p.errs and leaves the tree as far as it has come, so that the query
-// can go on. That includes a relative in a district that does not answer.
+// project brings a case and its related parent and child cases up to date in memory, unless that has already been done.
+// The caller must hold p.mu.
+//
+// It returns an error only if the store is unavailable or ctx has ended. Other errors affect only this group of cases,
+// as when a child's district is unreachable. They are saved in p.errs, and the query continues with those cases only
+// partly updated.
 func (p *Projector) project(ctx context.Context, key store.Key) error {
-	if p.done[key] { // it belongs to the tree of an earlier case
+	if p.done[key] { // already handled, perhaps as a relative of another case
 		return nil
 	}
 
-	// A case tree that fails counts as done too, so that it is not tried again for each of its members.
+	// Mark the cases as done even after a failure, so that the tree is not tried again for each of its members.
 	tree := caseTree{Projector: p}
 	err := tree.run(ctx, key)
 	for i := range tree.members {
 		p.done[tree.members[i].key] = true
 	}
-	p.done[key] = true // a case that could not be read is no member
+	p.done[key] = true // a case that could not be read is not in tree.members
 	if err == nil {
 		return nil
 	}
 
-	// A *directory.MissingError can match store.ErrUnavailable too. It is taken out first, because it concerns only a
-	// relative's district, whereas any other outage would fail the remaining cases as well.
+	// Separate out a *directory.MissingError first, because it can also match store.ErrUnavailable. It affects only a
+	// related case's district, whereas any other outage would fail the remaining cases too.
 	missing, failure := directory.Missing(err)
 	if errors.Is(failure, store.ErrUnavailable) || ctx.Err() != nil {
 		return err

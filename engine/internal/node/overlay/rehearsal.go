@@ -13,28 +13,35 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Rehearsal is an [Overlay] on which districts can be changed. It also keeps register records, definitions and items
-// in memory, and has a virtual clock. It is safe for concurrent use.
+// Rehearsal is the store for a dry run of a configuration change. Like an [Overlay], it reads from an underlying store
+// and keeps commits in memory. In addition, it accepts new configuration records, procedure definitions and key-value
+// items, which also stay in memory.
+//
+// A Rehearsal has its own virtual clock, and is safe for concurrent use.
 type Rehearsal struct {
 	*Overlay
 
 	changesMu sync.Mutex
 	now       time.Time
-	records   map[string][]store.ConfigLogRecord // by district
-	items     map[string][]store.Item            // by district, in the order of writing; a nil value is a deletion
+	records   map[string][]store.ConfigLogRecord // the configuration records added in memory, by district
+	items     map[string][]store.Item            // by district, in the order written; a nil Value marks a deletion
 
-	// The first sharedDefinitions are those of the store below. laterDefinitions begins with the first that was
-	// published here, and goes on with those of both stores. readDefinitions counts all that came from below.
+	// ListDefinitions must keep procedure definitions in a stable order, although both the dry run and the underlying
+	// store can add some. The sharedDefinitions field counts the stored definitions that were listed before the dry run
+	// published any. The laterDefinitions field holds all later ones, from either source. The readDefinitions field
+	// counts all definitions read from the underlying store.
 	definitionsMu     sync.Mutex
 	sharedDefinitions int
 	readDefinitions   int
 	laterDefinitions  []store.Definition
 }
 
-// NewRehearsal returns a rehearsal whose clock starts at now. It hides what happens to cases after that.
+// NewRehearsal returns a store for a dry run, which reads from the given store and keeps all writes in memory. The dry
+// run's clock starts at the given time. Later changes to cases in the underlying store are hidden.
 func NewRehearsal(below store.Store, now time.Time) *Rehearsal {
 	return &Rehearsal{
-		// A command at the very time of a change to a register is dated one tick later, and must be seen.
+		// Let the overlay see one tick (a microsecond) beyond now. A command that is sent at the exact time of a
+		// configuration change is dated one tick later, and would otherwise be hidden.
 		Overlay: NewOverlay(below, now.Add(calendar.Tick), false),
 		now:     now,
 		records: map[string][]store.ConfigLogRecord{},
@@ -42,28 +49,28 @@ func NewRehearsal(below store.Store, now time.Time) *Rehearsal {
 	}
 }
 
-// Changed returns the sorted districts whose registers have grown.
+// Changed returns the sorted names of the districts whose configuration was changed in the dry run.
 func (s *Rehearsal) Changed() []string {
 	s.changesMu.Lock()
 	defer s.changesMu.Unlock()
 	return slices.Sorted(maps.Keys(s.records))
 }
 
-// Added returns the new records of a district, which the caller must not change.
+// Added returns the configuration records that the dry run has added to a district. The caller must not modify them.
 func (s *Rehearsal) Added(district string) []store.ConfigLogRecord {
 	s.changesMu.Lock()
 	defer s.changesMu.Unlock()
 	return s.records[district]
 }
 
-// Now implements [store.Clock].
+// Now implements [store.Clock]. It returns the time of the dry run's own virtual clock.
 func (s *Rehearsal) Now(context.Context) (time.Time, bool, error) {
 	s.changesMu.Lock()
 	defer s.changesMu.Unlock()
 	return s.now, true, nil
 }
 
-// Advance implements [store.Clock].
+// Advance implements [store.Clock]. It moves only the dry run's own clock, and never moves it backwards.
 func (s *Rehearsal) Advance(_ context.Context, to time.Time) error {
 	s.changesMu.Lock()
 	defer s.changesMu.Unlock()
@@ -71,7 +78,9 @@ func (s *Rehearsal) Advance(_ context.Context, to time.Time) error {
 	return nil
 }
 
-// Append implements [store.Registers].
+// Append implements [store.ConfigLogs]. It adds records to a district's configuration log, in memory only. The expect
+// parameter is the position at which the caller believes that the log ends. Append returns [store.ErrConflict] if the
+// log has grown beyond that position.
 func (s *Rehearsal) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
 	for _, err := range s.ConfigLog(ctx, district, expect) {
 		return cmp.Or(err, store.ErrConflict)
@@ -87,7 +96,9 @@ func (s *Rehearsal) Append(ctx context.Context, district string, expect int64, r
 	return nil
 }
 
-// ConfigLog implements [store.Registers]. Once a register has grown here, it hides what others append to it below.
+// ConfigLog implements [store.ConfigLogs]. It yields a district's stored configuration records, followed by the records
+// added in the dry run. Once the dry run has added a record, later records in the underlying store are hidden, because
+// their positions would clash.
 func (s *Rehearsal) ConfigLog(ctx context.Context, district string, after int64) iter.Seq2[store.ConfigLogRecord, error] {
 	added := s.Added(district)
 	if added == nil {
@@ -111,7 +122,8 @@ func (s *Rehearsal) ConfigLog(ctx context.Context, district string, after int64)
 	}
 }
 
-// Directory implements [store.Store].
+// Directory implements [store.Store]. It lists the districts of the underlying store together with those created in the
+// dry run, sorted by name.
 func (s *Rehearsal) Directory(ctx context.Context) ([]store.Listing, error) {
 	all, err := s.Overlay.Directory(ctx)
 	if err != nil {
@@ -127,7 +139,8 @@ func (s *Rehearsal) Directory(ctx context.Context) ([]store.Listing, error) {
 	return all, nil
 }
 
-// Districts implements [store.Store].
+// Districts implements [store.Store]. The result includes districts that were created in the dry run. Each district's
+// ConfigLog position includes the configuration records that the dry run has added.
 func (s *Rehearsal) Districts(ctx context.Context, names ...string) ([]store.District, error) {
 	all, err := s.Overlay.Districts(ctx, names...)
 	if err != nil {
@@ -152,7 +165,9 @@ func (s *Rehearsal) Districts(ctx context.Context, names ...string) ([]store.Dis
 	return all, nil
 }
 
-// PutDefinitions implements [store.Definitions]. It leaves it to the catalogue to refuse other rules for a version.
+// PutDefinitions implements [store.Definitions]. It keeps the procedure definitions in memory. Unlike a real store, it
+// does not check whether a version already exists with different rules; the catalogue makes that check before
+// publishing.
 func (s *Rehearsal) PutDefinitions(_ context.Context, more []store.Definition) error {
 	s.definitionsMu.Lock()
 	defer s.definitionsMu.Unlock()
@@ -160,8 +175,11 @@ func (s *Rehearsal) PutDefinitions(_ context.Context, more []store.Definition) e
 	return nil
 }
 
-// ListDefinitions implements [store.Definitions]. It goes on reading below, because a register may name a version that
-// another engine has just published.
+// ListDefinitions implements [store.Definitions]. It returns the procedure definitions of the underlying store and of
+// the dry run, in a stable order. The after parameter is the number of definitions to skip.
+//
+// Every call checks the underlying store for new definitions, because a district's configuration may refer to a version
+// that another process has just published.
 func (s *Rehearsal) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
 	s.definitionsMu.Lock()
 	defer s.definitionsMu.Unlock()
@@ -187,7 +205,7 @@ func (s *Rehearsal) ListDefinitions(ctx context.Context, after int) ([]store.Def
 	return slices.Concat(shared[:min(len(shared), s.sharedDefinitions-after)], s.laterDefinitions), err
 }
 
-// PutItems implements [store.Items].
+// PutItems implements [store.Items]. It validates the key-value items, and keeps them in memory only.
 func (s *Rehearsal) PutItems(_ context.Context, district string, items []store.Item) error {
 	if err := store.CheckItems(district, items); err != nil {
 		return err
@@ -202,7 +220,8 @@ func (s *Rehearsal) PutItems(_ context.Context, district string, items []store.I
 	return nil
 }
 
-// writtenItems returns the items of a kind that were written in a district, or in all districts for "".
+// writtenItems returns the key-value items of one kind that the dry run has written in a district, oldest first. If
+// district is "", it returns the items of all districts. An item with a nil Value marks a deletion.
 func (s *Rehearsal) writtenItems(kind, district string) []store.Item {
 	s.changesMu.Lock()
 	defer s.changesMu.Unlock()
@@ -214,7 +233,8 @@ func (s *Rehearsal) writtenItems(kind, district string) []store.Item {
 	return slices.DeleteFunc(written, func(item store.Item) bool { return item.Kind != kind })
 }
 
-// Item implements [store.Items].
+// Item implements [store.Items]. It returns the value that the dry run last wrote under the key, or [store.ErrNotFound]
+// if the dry run deleted the key. Other keys are read from the underlying store.
 func (s *Rehearsal) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	for _, item := range slices.Backward(s.writtenItems(kind, district)) {
 		if item.Name != name {
@@ -228,7 +248,8 @@ func (s *Rehearsal) Item(ctx context.Context, kind, district, name string) ([]by
 	return s.Overlay.Item(ctx, kind, district, name)
 }
 
-// Items implements [store.Items].
+// Items implements [store.Items]. It returns the stored key-value items of one kind, with the dry run's writes and
+// deletions applied. The result is sorted by district and name.
 func (s *Rehearsal) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
 	all, err := s.Overlay.Items(ctx, kind, district)
 	if err != nil {

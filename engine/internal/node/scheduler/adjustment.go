@@ -14,40 +14,46 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Adjustment is what a change of the register did to a case.
+// Adjustment describes how a change to a district's configuration, such as a reorganisation or a new holiday, affects
+// one case.
 type Adjustment struct {
-	District     string           // whose log has the case
-	Case, Number string           // the case's id, and the number by which people know it
-	From, To     journal.Assignee // equal if the holder stayed
-	// Dues are the running time limits that now fall due at another instant.
+	District     string           // the district that stores the case
+	Case, Number string           // the case's id and its public number
+	From, To     journal.Assignee // the assignee before and after; equal if the case was not reassigned
+	// Dues lists the running timers whose due dates have changed.
 	Dues []MovedDue
-	// Retracted are the time limits that the case had missed, and meets under the corrected calendar.
+	// Retracted lists the time limits that the case had missed, but meets under the corrected calendar.
 	Retracted []MovedDue
-	// IsConfidential reports that the case's procedure version is confidential.
+	// IsConfidential reports whether the case's procedure version is confidential.
 	IsConfidential bool
 
-	// Only a preview sets the rest.
+	// The remaining fields are set only in a dry run.
 
-	// Leave is the new leave of the officer whom the case waits for, or nil.
+	// Leave is newly recorded leave of an officer that will hold up the case, or nil.
 	Leave *organisation.Leave
-	// Blocked is a move that nobody can make during that leave, or nil.
+	// Blocked is a transition that nobody can take during that leave, or nil.
 	Blocked *procedure.Transition
-	// IsVacant means that the case's unit loses the last officer who may make one of its moves.
+	// IsVacant reports that the assigned unit loses its last officer in the case's role, or its last officer who can
+	// take one of the case's transitions.
 	IsVacant bool
-	// Due is when the case is next due after the change, or zero.
+	// Due is the case's next due date after the change, or zero.
 	Due time.Time
 }
 
-// MovedDue is a time limit that was counted again with another result.
+// MovedDue describes a timer whose due date was recalculated, for example because a holiday was added to the calendar.
+// From is the old due date, and To is the new due date.
 type MovedDue struct {
-	Timer    string    // or sla.Step
-	Title    i18n.Text // empty for the visit
+	Timer    string    // the timer's name, or sla.StepTimer for the time limit of the current step
+	Title    i18n.Text // the timer's title; empty for sla.StepTimer
 	From, To time.Time
 }
 
-// Adjustments returns what the register did to a case in those of its entries that are not before since. A preview
-// sets since, so that earlier changes which had not reached the case yet are not put down to the one that it shows.
-// c is the case before the first entry.
+// Adjustments reports how configuration changes have affected a case, by examining the case's new journal entries. It
+// finds reassignments, moved due dates, and missed deadlines that now count as met. The c parameter is the case as it
+// was before those entries.
+//
+// The since parameter excludes entries that are dated before it. A dry run uses it to report only the proposed change,
+// because the case may be catching up on earlier changes too.
 func Adjustments(
 	m *procedure.Machine, row *store.Row, c *casefile.Case, entries []journal.Entry, since time.Time,
 ) (adjustments []Adjustment) {
@@ -57,7 +63,8 @@ func Adjustments(
 		previous := assignee
 		assignee = entry.Assignee
 
-		// A timer that fires is not the register's doing. A lifted expiry is reported with the entry that caused it.
+		// Only these two kinds of entry record a configuration change. A Retracted entry is reported with the entry
+		// that caused it.
 		isByConfigLog := entry.Kind == journal.Reorganised || entry.Kind == journal.Recomputed
 		if !isByConfigLog || entry.At.Before(since) {
 			continue
@@ -73,7 +80,7 @@ func Adjustments(
 			Retracted:      retractedDues(m, c, entry, entries[i+1:]),
 			IsConfidential: m.Confidential,
 		}
-		// A case records a new calendar even if that moves none of its due dates, which is nothing to tell people.
+		// A case records a new calendar even if no due date changes. That is not worth reporting.
 		if a.From != a.To || len(a.Dues) > 0 || len(a.Retracted) > 0 {
 			adjustments = append(adjustments, a)
 		}
@@ -81,7 +88,7 @@ func Adjustments(
 	return adjustments
 }
 
-// movedDues returns the dues of running timers that an entry moved from one instant to another.
+// movedDues returns the running timers whose due dates a journal entry has changed because of a calendar correction.
 func movedDues(m *procedure.Machine, e *journal.Entry) (dues []MovedDue) {
 	for _, t := range e.TimerChanges {
 		if t.Kind != sla.Recompute || t.Due.Equal(t.OldDue) {
@@ -92,8 +99,11 @@ func movedDues(m *procedure.Machine, e *journal.Entry) (dues []MovedDue) {
 	return dues
 }
 
-// retractedDues returns the dues that an entry moved so far that they are met. For a limit that was still running in c,
-// that shows in the following entries, which lift its expiry and do not record it again.
+// retractedDues returns the deadlines that a case had missed, but meets after a calendar correction. For example, a
+// past day is declared a holiday, which moves a due date by one day.
+//
+// The e parameter is the journal entry that records the correction, and the c parameter is the case before it. The
+// parameter named following holds the entries after e, which show whether a running timer has stopped being overdue.
 func retractedDues(
 	m *procedure.Machine, c *casefile.Case, e *journal.Entry, following []journal.Entry,
 ) (dues []MovedDue) {
@@ -105,21 +115,24 @@ func retractedDues(
 	return dues
 }
 
-// isExpiryRetracted reports whether the expiry of the timer that e changes ends up lifted. The lifts that e causes have
-// its instant, so a later entry has another cause. Of those at that instant, the last one about the expiry decides: a
-// due that has moved but is still past is lifted and then expires again, and the case stays late.
+// isExpiryRetracted reports whether an overdue timer has stopped being overdue because of a calendar correction. The e
+// parameter is the journal entry that records the correction. The change parameter is its effect on the timer. The
+// parameter named following holds the entries after e.
+//
+// A correction withdraws an expiry by adding a Retracted entry that has the same time as e. If the new due date has
+// passed too, a further entry records the expiry again. So the last such entry about the timer decides the result.
 func isExpiryRetracted(e *journal.Entry, change *sla.Change, following []journal.Entry) (isRetracted bool) {
 	for i := range following {
 		later := &following[i]
 		deadline := &later.Deadline
-		// A warning, or a wait that has run out, does not make the case late.
+		// Only an Overdue event makes a case late. A warning or the end of a waiting period does not.
 		isAboutExpiry := deadline.Timer == change.Timer && deadline.Class == journal.Overdue
 		if !isAboutExpiry || !later.At.Equal(e.At) {
 			continue
 		}
 
-		// A timer may have run several times. A recount is of one finished run. A recomputation is of the current run,
-		// so the lift of a finished run that e recounts too is not put down to it.
+		// A timer can run several times, so match the event to the right run. A Recalculate change concerns one
+		// finished run. A Recompute change concerns the current run, so skip the events of finished runs.
 		if change.Kind == sla.Recalculate && deadline.Run != change.Run {
 			continue
 		}
@@ -131,7 +144,8 @@ func isExpiryRetracted(e *journal.Entry, change *sla.Change, following []journal
 	return isRetracted
 }
 
-// isRecounted reports whether an entry recounts the finished run of a deadline.
+// isRecounted reports whether a journal entry recalculates the due date of the finished timer run that d refers to. A
+// timer can run several times in one case, so both the timer's name and its run number must match.
 func isRecounted(e *journal.Entry, d *journal.DeadlineEvent) bool {
 	return slices.ContainsFunc(e.TimerChanges, func(t sla.Change) bool {
 		return t.Kind == sla.Recalculate && t.Timer == d.Timer && t.Run == d.Run

@@ -19,8 +19,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// openChild opens a child that msg requests. A request, whose procedure is derived from the parent's, is opened when it
-// arrives or never; see [Courier.openRequest]. A child with a written procedure may wait; see [Courier.openWritten].
+// openChild opens a child case that its parent has asked for in msg. It is safe to call again for the same child.
+//
+// There are two kinds of child. A request asks another office for work, such as an opinion, and its procedure is
+// derived from the parent's. It is opened when the message arrives, or not at all; see [Relay.openRequest]. Any other
+// child has its own published procedure, and can wait until its district is ready; see [Relay.openOrDefer].
 func (co *Relay) openChild(ctx context.Context, msg *Message, req *journal.ChildRequest) error {
 	if !isRequest(req.Procedure) {
 		return co.openOrDefer(ctx, msg, req)
@@ -34,7 +37,7 @@ func (co *Relay) openChild(ctx context.Context, msg *Message, req *journal.Child
 	if err != nil {
 		return err
 	}
-	if exists { // the message has been delivered before
+	if exists { // the message has already been delivered
 		return nil
 	}
 
@@ -44,18 +47,21 @@ func (co *Relay) openChild(ctx context.Context, msg *Message, req *journal.Child
 	return nil
 }
 
-// errDeclined means that a district does not take a request or a transfer of another.
+// errDeclined means that a district does not accept a request or a transferred case from another district.
 var errDeclined = errors.New("the district does not take this request")
 
-// openRequest opens a request at the instant of its arrival. It returns errDeclined if the request goes to another
-// district that has left this database, or did not consent at that instant. The opening itself is refused if the
-// district has no unit for the request, or for one of its steps.
+// openRequest opens a request: a child case that asks another office for work, such as an opinion. The child is dated
+// at the time when the parent's message arrives.
+//
+// If the office is in another district, that district must have consented to requests from the parent's district. The
+// error is errDeclined if there is no such consent on arrival, or if the office's district has been relocated to
+// another database. The error is a *casefile.Refusal if the district has no unit to handle the request.
 func (co *Relay) openRequest(ctx context.Context, msg *Message, req *journal.ChildRequest, child store.Key) error {
 	arrived, err := co.arrivalOf(ctx, msg)
 	if err != nil {
 		return err
 	}
-	if req.District == msg.From.District { // a district needs no consent from itself
+	if req.District == msg.From.District { // no consent is needed within one district
 		return co.createChild(ctx, msg.From, req, txn.Target{Key: child, At: arrived})
 	}
 
@@ -64,25 +70,32 @@ func (co *Relay) openRequest(ctx context.Context, msg *Message, req *journal.Chi
 	if err != nil {
 		return err
 	}
-	// A record counts only after its instant, so a request that arrives at the instant of a change opens a tick later.
+	// A configuration record takes effect just after its own time, so a request that arrives at exactly that time opens
+	// one tick later.
 	at := directory.AfterLastRecord(asked, arrived)
 	consentedAt, err := read.ConsentedFrom(ctx, asked, msg.From.District, at)
 	if err != nil {
 		return err
 	}
-	// A later consent does not count, because a request does not wait for one.
+	// Consent that begins later does not count, because requests are never deferred.
 	if asked.HasLeft() || !consentedAt.Equal(at) {
 		return errDeclined
 	}
 	return co.createChild(ctx, msg.From, req, txn.Target{Key: child, At: at})
 }
 
-// promptDelivery is the longest delay with which a request still counts as having arrived when it was made.
+// promptDelivery is the longest delivery delay that is ignored when dating a request to another office. After a longer
+// delay, the request is dated at its delivery; see [Relay.arrivalOf].
 const promptDelivery = time.Hour
 
-// arrivalOf returns the instant from which an office has the request that msg makes. That is the instant of msg, unless
-// an outage has held it up. The office's time then begins now, or it could be late with, or be taken to agree to,
-// something that it has never seen. A query delivers at once, and the jump of a virtual clock is no outage.
+// arrivalOf returns the time at which an office is considered to have received a request or a transferred case. The
+// office's time limit starts then.
+//
+// If delivery has taken at most promptDelivery, the result is the time when msg was sent. After a longer delay, as in
+// an outage, it is the current time. This keeps the office from missing its deadline before it has seen the case, when
+// its silence could count as agreement.
+//
+// Queries and simulations have no outages, so they always get the time of sending.
 func (co *Relay) arrivalOf(ctx context.Context, msg *Message) (time.Time, error) {
 	if co.instantDelivery || co.clock.IsVirtual() {
 		return msg.Entry.At, nil
@@ -98,7 +111,7 @@ func (co *Relay) arrivalOf(ctx context.Context, msg *Message) (time.Time, error)
 	return now, nil
 }
 
-// caseExists reports whether a case has been opened.
+// caseExists reports whether the case is in the store. An ended case counts too.
 func (co *Relay) caseExists(ctx context.Context, key store.Key) (bool, error) {
 	if _, err := co.cases.CaseRow(ctx, key); err != nil {
 		return false, ignoreNotFound(err)
@@ -106,9 +119,11 @@ func (co *Relay) caseExists(ctx context.Context, key store.Key) (bool, error) {
 	return true, nil
 }
 
-// handleUnopenedRequest handles a failure to open a request. If the request is still missing and the failure is taken
-// to be permanent, the parent is told that it is cancelled. Any other failure that leaves it missing is returned, so
-// that the opening is tried again.
+// handleUnopenedRequest handles a failed attempt to open a request (a child case that asks another office for work).
+//
+// If the failure is permanent, it tells the parent that the request is cancelled, so that the parent stops waiting. If
+// the failure may be temporary, it returns the failure, so that delivery is retried. It does nothing if the child
+// exists after all.
 func (co *Relay) handleUnopenedRequest(
 	ctx context.Context, msg *Message, req *journal.ChildRequest, child store.Key, failure error,
 ) error {
@@ -121,15 +136,19 @@ func (co *Relay) handleUnopenedRequest(
 	}
 
 	end := &decider.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: msg.Entry.At}
-	// If a request is marked as declined, the parent's own desk may act for the office that was asked. A request with
-	// AtDesk was meant for that desk already, so there is nobody left to fall back on.
+	// Mark the request as declined. That lets the parent's own front desk record the other office's answer on its
+	// behalf. If AtDesk is set, the failed request was already such a fallback, so do not offer it again.
 	end.IsDeclined = req.AtDesk == ""
 	cmd := &decider.Command{Event: journal.EventChildEnded, Actor: journal.Engine, End: end}
 	return co.cases.Send(ctx, msg.From, cmd, msg.Entry.At, nil)
 }
 
-// checkFailedOpening reports whether a child exists although its opening failed: the result was lost, or another
-// process opened it. Otherwise it returns the failure if another attempt may succeed, and else only logs it.
+// checkFailedOpening decides what to do after an attempt to open a child case has failed. The failure parameter is that
+// attempt's error. The results are:
+//
+//   - true, nil if the child exists anyway, because the commit succeeded after all or another process opened the child;
+//   - false, nil if the failure is permanent, in which case it is logged;
+//   - false and an error if the caller should try again.
 func (co *Relay) checkFailedOpening(ctx context.Context, parent, child store.Key, failure error) (bool, error) {
 	exists, err := co.caseExists(ctx, child)
 	if err != nil {
@@ -139,7 +158,7 @@ func (co *Relay) checkFailedOpening(ctx context.Context, parent, child store.Key
 		return true, nil
 	}
 
-	// Another attempt would meet the same refusal, or again miss what the opening needs, such as its district.
+	// A retry would meet the same refusal, or would again fail to find something that it needs, such as the district.
 	_, isRefused := errors.AsType[*casefile.Refusal](failure)
 	isPermanent := isRefused || errors.Is(failure, errDeclined) || errors.Is(failure, store.ErrNotFound)
 	if !isPermanent {
@@ -151,8 +170,11 @@ func (co *Relay) checkFailedOpening(ctx context.Context, parent, child store.Key
 	return false, nil
 }
 
-// createChild executes the opening of a child. opening has its key, its time and, for a written procedure, its
-// version. A refusal is returned as the error.
+// createChild builds and executes the command that opens a child case, with the data and documents that the parent
+// passes in req.
+//
+// The caller sets opening.Key and opening.At. For a child with its own published procedure, the caller also sets
+// opening.Version. If the command is refused, the refusal is returned as the error.
 func (co *Relay) createChild(
 	ctx context.Context, parentKey store.Key, req *journal.ChildRequest, opening txn.Target,
 ) error {
@@ -160,13 +182,14 @@ func (co *Relay) createChild(
 	if err != nil {
 		return err
 	}
-	// Once the parent has recorded the request as declined, its desk may have acted for the office. So a repeated
-	// delivery must not open the request, even if it could by then.
+	// If the parent has recorded the request as declined, the parent's own office may already have entered the answer.
+	// A repeated delivery must then not open the request, even if that has become possible.
 	if known := parent.Case.Child(req.ID); known != nil && known.IsDeclined {
 		return nil
 	}
 
-	// The request has only commitments to the private values that it hands on. Execute copies those for the child.
+	// The request holds only hashes of personal data. Load the parent's values, so that Execute can copy them to the
+	// child.
 	private, err := store.PrivateOf(ctx, co.store, parentKey.District, parentKey.Case)
 	if err != nil {
 		return err
@@ -180,8 +203,8 @@ func (co *Relay) createChild(
 		return err
 	}
 
-	// A child's number is its parent's and an index. A restore may have lost a child with the same index,
-	// so the number gets a mark if the parent is older than that loss.
+	// A child's number is its parent's number plus an index. A restore from backup may have lost a child with the same
+	// index. If the parent is older than the restore, add a tag that keeps the new number unique.
 	nth := slices.IndexFunc(parent.Case.Children, func(c casefile.Child) bool { return c.ID == req.ID }) + 1
 	number := parent.Number.Part(nth)
 	number.Series += state.LossBefore(configlog.EndOfLog).ChildMark(parent.Case.Opened)
@@ -197,15 +220,15 @@ func (co *Relay) createChild(
 		Balance:     req.Balance,
 		AtDesk:      req.AtDesk,
 	}
-	// A request of steps remembers the unit that was asked, because that unit is preferred to the district's bindings
-	// in its later steps too; see [casefile.Case.UnitsFor].
+	// The parent may hand several steps of its procedure to another office. Remember the unit that was asked, so that
+	// it is also preferred for the later steps; see [casefile.Case.UnitsFor].
 	if req.IsSteps {
 		child.AskedUnit = req.Unit
 	}
 	opening.Open = child
 	opening.Procedure = req.Procedure
 	opening.Number = number
-	if isRequest(req.Procedure) { // its procedure is derived from the parent's version
+	if isRequest(req.Procedure) { // a request's procedure is derived from the parent's version
 		opening.Version, err = co.versionAtRequest(ctx, parentKey, parent.Case, req.ID)
 		if err != nil {
 			return err
@@ -239,8 +262,12 @@ func (co *Relay) createChild(
 	return nil
 }
 
-// placeOfWritten returns the place that a child with a written procedure is given, or "". Such a child records the
-// classes of that district, whereas a request has those of its case.
+// placeOfWritten returns the district in which a child case's land or business lies, or "" if the parent passes none.
+// The parent passes it in the field [procedure.Place]. The child's time limits can depend on that district, for example
+// if it is classed as "remote".
+//
+// This applies only to a child with its own published ("written") procedure. For any other child the result is "",
+// because that child inherits such classes from its parent.
 func placeOfWritten(req *journal.ChildRequest) string {
 	if isRequest(req.Procedure) {
 		return ""
@@ -254,8 +281,13 @@ func placeOfWritten(req *journal.ChildRequest) string {
 	return ""
 }
 
-// notifyChild tells a child that its parent has ended or no longer needs it, was reopened, or has suspended, resumed or
-// extended it. It does nothing if the child was never opened.
+// notifyChild delivers a notice from a parent case to one of its children. A notice has one of three meanings:
+//
+//   - The child is suspended, resumed or given more time.
+//   - The parent has been reopened.
+//   - The parent has ended, or no longer needs the child.
+//
+// notifyChild does nothing if the child was never opened.
 func (co *Relay) notifyChild(ctx context.Context, msg *Message, notice *journal.ChildNotice) error {
 	child, err := record.RelativeKey(msg.From, notice.District, notice.ID)
 	if err != nil {
@@ -273,12 +305,13 @@ func (co *Relay) notifyChild(ctx context.Context, msg *Message, notice *journal.
 		if err := co.cases.Send(ctx, child, cmd, msg.Entry.At, nil); err != nil {
 			return ignoreNotFound(err)
 		}
-		// A request that counts again has missed the corrections of the time in which it did not, even if it was open.
+		// The parent stopped forwarding corrections of its data when it no longer needed the child. Send the missed
+		// ones now.
 		_, err := co.sendCorrections(ctx, msg.From, child, msg.Entry.Seq, msg.Entry.At)
 		return ignoreNotFound(err)
 	default:
-		// The notice may end the child, and a child that has ended takes no corrections from its parent. So any that
-		// are still on their way are sent first.
+		// Send outstanding corrections first. The notice may end the child, and an ended child accepts no corrections
+		// from its parent.
 		if _, err := co.sendCorrections(ctx, msg.From, child, msg.Entry.Seq, msg.Entry.At); err != nil {
 			return ignoreNotFound(err)
 		}
@@ -286,18 +319,22 @@ func (co *Relay) notifyChild(ctx context.Context, msg *Message, notice *journal.
 	return ignoreNotFound(co.cases.Send(ctx, child, cmd, msg.Entry.At, nil))
 }
 
-// notifyParent tells the parent of msg's case how the case ended, that it was reopened, or how it reacted to the
-// parent's end. It reports false if the case has no parent, or if msg is a move whose ending has been undone since.
+// notifyParent delivers a message from a child case to its parent. The message says that the child has ended, that it
+// was reopened, or that it stays open although the parent has ended.
+//
+// It reports false if there is nothing to deliver: the case has no parent, or the transition that ended the case has
+// since been undone.
 func (co *Relay) notifyParent(ctx context.Context, msg *Message) (acted bool, err error) {
 	loaded, err := co.cases.ReadCase(ctx, msg.From)
-	if errors.Is(err, store.ErrCorrupt) && co.hasNoParent(ctx, msg.From) { // the entry need not wait for a repair
+	// If a damaged case has no parent to notify, there is no need to wait for its repair.
+	if errors.Is(err, store.ErrCorrupt) && co.hasNoParent(ctx, msg.From) {
 		return false, nil
 	}
 	if err != nil {
 		return false, err
 	}
 	child := loaded.Case
-	if child.Parent.Case == "" { // the log does not show which cases are children, so the ending of any may come here
+	if child.Parent.Case == "" { // the log does not show which cases are children, so any case's ending can arrive here
 		return false, nil
 	}
 	parent, err := record.RelativeKey(msg.From, child.Parent.District, child.Parent.Case)
@@ -312,14 +349,17 @@ func (co *Relay) notifyParent(ctx context.Context, msg *Message) (acted bool, er
 	case entry.Kind == journal.Reopened:
 		cmd.Event = journal.EventChildReopened
 	case entry.Kind == journal.Moved && entry.Seq != child.EndingSeq():
-		// A move comes here only if it ended the case, and a reopening has undone that ending already. childEndOf
-		// reads the child as it is now, so it could report the wrong outcome. The kind is tested because EndingSeq is
-		// 0 for a child that ended at its opening, and the parent must learn of that ending.
+		// This transition ended the child, but it is not the child's current ending (EndingSeq), because the child has
+		// been reopened since. Skip it, because childEndOf reads the child's current state and could report the wrong
+		// outcome.
+		//
+		// Only transitions (Moved entries) are checked. A child that ended at its opening has an EndingSeq of 0, and
+		// the parent must still learn of that ending.
 		return false, nil
 	case entry.Outcome != "":
 		cmd.Event = journal.EventChildEnded
 		cmd.End = childEndOf(child, entry)
-		// The parent stores its own copies of the private values that it takes over from the child.
+		// The parent stores its own copies of the personal data that the child returns.
 		private, err = store.PrivateOf(ctx, co.store, msg.From.District, msg.From.Case)
 		if err != nil {
 			return false, err
@@ -333,7 +373,9 @@ func (co *Relay) notifyParent(ctx context.Context, msg *Message) (acted bool, er
 	return true, co.inDistrict(ctx, msg, parent.District, send)
 }
 
-// hasNoParent reports whether the number of a case shows that it is no child. It is false if that cannot be read.
+// hasNoParent reports whether a case is certainly not a child case. It is used when the case's journal is damaged and
+// cannot be read. It looks at the case number instead, because a child's number is derived from its parent's. It
+// returns false if the number cannot be read either.
 func (co *Relay) hasNoParent(ctx context.Context, key store.Key) bool {
 	number, err := co.cases.Number(ctx, key)
 	if err != nil {
@@ -343,7 +385,11 @@ func (co *Relay) hasNoParent(ctx context.Context, key store.Key) bool {
 	return number.Count > 0 && !isChild
 }
 
-// childEndOf returns what a parent is told of a child that the entry ending has ended.
+// childEndOf builds the result that an ended child case reports to its parent, including its outcome, data and
+// documents. The ending parameter is the journal entry that ended the child.
+//
+// The result's IsSilent means that a timeout ended the child. Its Event is set only if the child ended by a transition
+// that the parent's notice called for.
 func childEndOf(child *casefile.Case, ending *journal.Entry) *decider.ChildEnd {
 	end := &decider.ChildEnd{
 		Case:      child.ID,
@@ -362,8 +408,9 @@ func childEndOf(child *casefile.Case, ending *journal.Entry) *decider.ChildEnd {
 	return end
 }
 
-// passOnCorrection gives the values that msg corrects to the relatives that [decider.PassOn] names, and reports
-// whether there are any. A child that was never opened counts, but is sent nothing.
+// passOnCorrection forwards a correction of a case's data to the parent or child cases that have copies of that data;
+// see [decider.PassOn]. It reports whether the correction concerns any such case, even a child that has not been opened
+// yet.
 func (co *Relay) passOnCorrection(ctx context.Context, msg *Message) (acted bool, err error) {
 	loaded, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
@@ -387,12 +434,12 @@ func (co *Relay) passOnCorrection(ctx context.Context, msg *Message) (acted bool
 	return acted, nil
 }
 
-// PassExclusion closes the descendants of a case to the officer whom its entry e excludes. It reports whether the case
-// has children in its own district. Those in other districts are left alone, because the same officer id is somebody
-// else's there.
+// PassExclusion extends an officer's exclusion from a confidential case to all of the case's descendants. The e
+// parameter is the journal entry that excluded the officer. Children in other districts are skipped, because officer
+// ids are local to a district.
 //
-// A child that is requested later takes the exclusion from its request. A child that fails holds up no other.
-// Repeating the call changes nothing.
+// It reports whether the case has children in its own district. A failure in one child does not stop the others, and
+// the call is idempotent. Children that are requested later inherit the exclusion when they are opened.
 func (co *Relay) PassExclusion(ctx context.Context, from store.Key, e *journal.Entry) (acted bool, err error) {
 	loaded, err := co.cases.ReadCase(ctx, from)
 	if err != nil {
@@ -414,8 +461,8 @@ func (co *Relay) PassExclusion(ctx context.Context, from store.Key, e *journal.E
 	return acted, errors.Join(errs...)
 }
 
-// excludeFromChild excludes the officer of e from a child and from its descendants, even if the write to the child
-// fails. It does nothing if the child was never opened.
+// excludeFromChild bars the officer e.Officer from a confidential child case and from all of its descendants. It
+// continues with the descendants even if the write to the child fails. It does nothing if the child was never opened.
 func (co *Relay) excludeFromChild(ctx context.Context, child store.Key, e *journal.Entry) error {
 	cmd := &decider.Command{Event: journal.EventExclude, Actor: journal.Parent, Officer: e.Officer}
 	sendErr := co.cases.Send(ctx, child, cmd, e.At, nil)
@@ -423,8 +470,8 @@ func (co *Relay) excludeFromChild(ctx context.Context, child store.Key, e *journ
 	return errors.Join(ignoreNotFound(sendErr), ignoreNotFound(passErr))
 }
 
-// fetchMissedCorrections gives the case that msg reopens the corrections of its relatives, because it has missed those
-// that came while it had ended. It reports whether it sent any.
+// fetchMissedCorrections is called when an ended case has been reopened. An ended case accepts no data corrections from
+// its parent or children, so their corrections are sent to it again now. It reports whether any corrections were sent.
 func (co *Relay) fetchMissedCorrections(ctx context.Context, msg *Message) (acted bool, err error) {
 	reopened, err := co.cases.ReadCase(ctx, msg.From)
 	if err != nil {
@@ -448,12 +495,15 @@ func (co *Relay) fetchMissedCorrections(ctx context.Context, msg *Message) (acte
 	return acted, nil
 }
 
-// sendCorrections gives a relative the corrections of a case that concern it, up to the entry last. It reports whether
-// it sent any. It does nothing if one of the two was never opened. It dates none of them before notBefore, so that a
-// correction which a case has missed takes effect no earlier than its reopening or its deferred opening.
+// sendCorrections forwards corrections of a case's data to its parent or child, which has copies of the corrected
+// values. It reports whether anything was sent, and does nothing if either case does not exist.
 //
-// It always starts with the first. A case ignores a correction that is older than one which it has taken, so a
-// correction that was overtaken would be lost.
+// The parameter named last is a sequence number in the sender's journal, and later corrections are left out. The
+// notBefore parameter is the earliest date to give a forwarded correction, such as the time when the recipient was
+// opened.
+//
+// Every call resends all corrections in order, starting from the first. This is necessary because a recipient that has
+// applied one correction ignores all older ones.
 func (co *Relay) sendCorrections(
 	ctx context.Context, from, to store.Key, last int64, notBefore time.Time,
 ) (sent bool, err error) {
@@ -469,7 +519,7 @@ func (co *Relay) sendCorrections(
 	if err != nil {
 		return false, err
 	}
-	if len(corrections) == 0 { // this spares the reads below
+	if len(corrections) == 0 { // skip the reads below
 		return false, nil
 	}
 
@@ -484,12 +534,12 @@ func (co *Relay) sendCorrections(
 
 	for _, correction := range corrections {
 		for _, passed := range decider.PassOn(sender.Machine, sender.Case, &correction) {
-			if passed.To.Case != to.Case.String() { // it is meant for another relative
+			if passed.To.Case != to.Case.String() { // meant for another related case
 				continue
 			}
 
-			// A child keeps what it has corrected itself since. A parent has nothing to keep, because it
-			// cannot correct what a child has returned.
+			// If the recipient is a child, do not overwrite values that it has since corrected itself. If the recipient
+			// is the parent, no check is needed, because a parent cannot correct what a child has returned.
 			if passed.To != sender.Case.Parent {
 				passed.Data = slices.DeleteFunc(passed.Data, func(d journal.FieldValue) bool {
 					return isCorrectedAfter(recipientCorrections, d.Name, correction.At)
@@ -509,7 +559,8 @@ func (co *Relay) sendCorrections(
 	return sent, nil
 }
 
-// corrections returns the Corrected entries of a case, up to the entry last.
+// corrections returns the journal entries that record corrections of a case's data. The parameter named last is the
+// sequence number of the last entry to consider.
 func (co *Relay) corrections(ctx context.Context, k store.Key, last int64) (found []journal.Entry, err error) {
 	_, err = txn.WalkJournal(ctx, co.store, k, last, func(e *journal.Entry) error {
 		if e.Kind == journal.Corrected {
@@ -520,7 +571,9 @@ func (co *Relay) corrections(ctx context.Context, k store.Key, last int64) (foun
 	return found, err
 }
 
-// isCorrectedAfter reports whether a case has itself corrected a value or a document after an instant.
+// isCorrectedAfter reports whether a case has itself corrected the named field or document after the given time. The
+// corrections parameter holds the case's Corrected entries. Corrections that were forwarded from a parent or child case
+// do not count.
 func isCorrectedAfter(corrections []journal.Entry, name string, at time.Time) bool {
 	return slices.ContainsFunc(corrections, func(e journal.Entry) bool {
 		isFromRelative := e.Child.ID != ""
@@ -533,7 +586,8 @@ func isCorrectedAfter(corrections []journal.Entry, name string, at time.Time) bo
 	})
 }
 
-// isRequest reports whether a procedure is that of a request, which is derived from the one that asks.
+// isRequest reports whether a procedure name belongs to a request: a child case that asks another office for work. A
+// request has no procedure file of its own, and its name is derived from the parent's, as in "permit--fire_police".
 func isRequest(name string) bool {
 	_, child := procedure.SplitRequest(name)
 	return child != ""

@@ -17,10 +17,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Correct applies new register records to the cases that they concern, and returns
-// what they did to these cases. Whether and when it is called changes
-// no journal. An interrupted call can be repeated: it skips the cases that are done. It also
-// stores metadata that is missing, or that another node made before the names were stored.
+// Correct applies a district's latest configuration changes to its cases, and returns what changed. For example, it
+// moves due dates after a new holiday, and reassigns cases after a reorganisation.
+//
+// The background loop does the same work, and the journals end up the same whenever it is done. Call Correct to have
+// the work done at once. An interrupted call can safely be repeated.
+//
+// Correct also stores the district's metadata (a cached summary of its configuration), if that is missing or
+// incomplete.
 func (s *Scheduler) Correct(ctx context.Context, district string, now time.Time) ([]Adjustment, error) {
 	w := s.workers.get(district)
 	w.working.Lock()
@@ -36,9 +40,11 @@ func (s *Scheduler) Correct(ctx context.Context, district string, now time.Time)
 	return adjustments, nil
 }
 
-// correct runs the correction reader of a district. One pass over the cases handles all new records of the register.
-// It then stores the register's metadata and moves the cursor. After a failed pass the cursor stays, so that the next
-// call repeats it.
+// correct applies a district's new configuration changes to its cases. For example, it moves due dates after a new
+// holiday. It then stores the district's metadata (a summary of its configuration).
+//
+// A stored cursor marks how much of the configuration log has been applied. After a failure the cursor is unchanged, so
+// the next call tries again. The caller must hold w.working.
 func (s *Scheduler) correct(
 	ctx context.Context, w *districtWorker, now time.Time,
 ) (adjustments []Adjustment, err error) {
@@ -47,19 +53,20 @@ func (s *Scheduler) correct(
 		return nil, err
 	}
 	reader := w.correction
-	reader.Unload() // a process that loads a district file moves this cursor without the lease
+	reader.Unload() // another process may have moved the cursor, by loading a configuration file
 	if err := reader.Load(ctx); err != nil {
 		return nil, err
 	}
 
-	// A record counts only after its instant, and the last one may be newer than now, which was read before the
-	// register. A pass before then would move the cursor without applying it.
+	// A configuration record takes effect only after its own time. The caller read the clock earlier, so the last
+	// record may not be in effect at that time. Do nothing then, or the cursor would pass the record without applying
+	// it.
 	now = directory.AfterLastRecord(state, now)
 	if !state.ChangedAt.Before(now) {
 		return nil, nil
 	}
 
-	// The records after state.Changed concern no case.
+	// The field state.Changed is the position of the last record that can affect cases.
 	if reader.Value() < state.Changed {
 		adjustments, err = s.applyConfigLogChanges(ctx, w, state, now)
 		if err != nil {
@@ -67,7 +74,7 @@ func (s *Scheduler) correct(
 		}
 	}
 
-	// The cursor passes those records too, and the metadata is stored anew, because it is valid for one position only.
+	// Advance the cursor past all records. Any new record makes the stored metadata outdated, so store it again.
 	if reader.Value() < state.Position {
 		s.districts.SaveMetadata(ctx, state)
 		if err := reader.MoveTo(ctx, state.Position); err != nil {
@@ -78,8 +85,8 @@ func (s *Scheduler) correct(
 	return adjustments, nil
 }
 
-// applyConfigLogChanges corrects the cases of a district whose register has changed, and then opens the deferred
-// children that the district can take now.
+// applyConfigLogChanges updates a district's cases after its configuration has changed, and returns what changed. It
+// then opens any child cases that were waiting for the change, for example for the district to adopt their procedure.
 func (s *Scheduler) applyConfigLogChanges(
 	ctx context.Context, w *districtWorker, state *configlog.State, now time.Time,
 ) ([]Adjustment, error) {
@@ -88,8 +95,8 @@ func (s *Scheduler) applyConfigLogChanges(
 		err = s.relay.openDeferredChildren(ctx, w.district)
 	}
 
-	// This district may have joined a province or been merged. Another may consent to it now, and can then open the
-	// children that it has deferred.
+	// If this district has joined a province or been merged, other districts may now be willing to accept its child
+	// cases. Make every district retry the child cases that are waiting to be opened.
 	if org := state.Timeline.Latest(); org.Province() != "" || org.ContinuedBy() != "" {
 		for _, other := range s.workers.all() {
 			if other.knownHead().HasDeferredChildren {
@@ -100,8 +107,12 @@ func (s *Scheduler) applyConfigLogChanges(
 	return adjustments, err
 }
 
-// CasesToCorrect yields pages of the cases that the register's records after a position may concern: first the open
-// cases, then those of [Scheduler.CasesToRecount]. The sequence ends at the first error.
+// CasesToCorrect yields, a page at a time, the cases that recent changes to a district's configuration may affect. It
+// first yields all open cases. It then yields the ended cases whose deadlines a calendar correction may move; see
+// [Scheduler.CasesToRecount].
+//
+// The after parameter is the last position in the configuration log that has already been applied. The sequence ends at
+// the first error.
 func (s *Scheduler) CasesToCorrect(
 	ctx context.Context, state *configlog.State, after int64,
 ) iter.Seq2[[]store.Row, error] {
@@ -126,7 +137,8 @@ func (s *Scheduler) CasesToCorrect(
 	}
 }
 
-// EachRow yields the rows of pages one by one.
+// EachRow flattens a sequence of pages of cases, as from [Scheduler.CasesToCorrect], into a sequence of rows. A row is
+// the store's short record of one case. The sequence stops at the first error.
 func EachRow(pages iter.Seq2[[]store.Row, error]) iter.Seq2[store.Row, error] {
 	return func(yield func(store.Row, error) bool) {
 		for rows, err := range pages {
@@ -143,9 +155,12 @@ func EachRow(pages iter.Seq2[[]store.Row, error]) iter.Seq2[store.Row, error] {
 	}
 }
 
-// CasesToRecount yields pages of the ended cases that the calendar records after a position may recount. Those are
-// the cases that have an entry on or after the first corrected day, so a closure that is announced in advance yields
-// none. The sequence ends at the first error.
+// CasesToRecount yields, a page at a time, the ended cases that a calendar correction may affect. For example, if a
+// past day is declared a holiday, a case that ended late may turn out to have been on time. The result holds the ended
+// cases that have an entry on or after the earliest corrected day. It is empty if no past day has changed.
+//
+// The after parameter is the last position in the configuration log that has already been applied. The sequence ends at
+// the first error.
 func (s *Scheduler) CasesToRecount(
 	ctx context.Context, state *configlog.State, after int64,
 ) iter.Seq2[[]store.Row, error] {
@@ -160,7 +175,7 @@ func (s *Scheduler) CasesToRecount(
 			return
 		}
 
-		// The candidates include every case without a current summary, so their rows decide.
+		// Check the rows, because candidates includes every case whose summary is out of date.
 		isUnaffected := func(row store.Row) bool { return row.Outcome == "" || row.At.Before(since) }
 		for page := range slices.Chunk(candidates, txn.PageSize) {
 			rows, err := s.store.Rows(ctx, page)
@@ -175,10 +190,12 @@ func (s *Scheduler) CasesToRecount(
 	}
 }
 
-// endedSince returns the cases of a district that may have ended at or after an instant, sorted by id.
+// endedSince returns the cases of a district that may have ended at or after the given time, sorted by id. It searches
+// the stored case summaries. A summary can lag behind its case, so every case with an outdated summary is included too.
+// Some of the results may therefore not match, and the caller must check each one.
 func (s *Scheduler) endedSince(ctx context.Context, district string, since time.Time) ([]store.Key, error) {
-	// A case without a current summary may have ended at any time, so it is a candidate. The summaries are read second,
-	// so that a case which is summarised in between is among them. A case may thus be found twice.
+	// Read the unsummarised cases before the summaries, so that a case which is summarised in between is not missed.
+	// Such a case may be found twice.
 	ids, err := s.summaries.Unsummarised(ctx, district)
 	if err != nil {
 		return nil, err
@@ -205,8 +222,9 @@ func (s *Scheduler) endedSince(ctx context.Context, district string, since time.
 	return keys, nil
 }
 
-// correctCases brings the cases of a district up to date with its register. A case that fails does not hold back the
-// others, and the error names the first [concurrent.MaxErrors] of them.
+// correctCases applies a district's new configuration records to all affected cases, several at a time, and returns
+// what changed. A failure in one case does not stop the others. The returned error names up to [concurrent.MaxErrors]
+// failed cases.
 func (s *Scheduler) correctCases(
 	ctx context.Context, w *districtWorker, state *configlog.State, now time.Time,
 ) (all []Adjustment, err error) {
@@ -215,7 +233,7 @@ func (s *Scheduler) correctCases(
 		if err != nil {
 			return all, errors.Join(caseErrs.Join(), err)
 		}
-		// A pass over many pages can outlast the lease. If that is lost, the rest is left to the next pass.
+		// Renew the lease, because a long pass can outlast it. If the lease is lost, leave the rest to the next pass.
 		if err := s.keepLease(ctx, w); err != nil {
 			return all, errors.Join(caseErrs.Join(), err)
 		}
@@ -242,12 +260,14 @@ func (s *Scheduler) correctCases(
 	return all, caseErrs.Join()
 }
 
-// correctCase brings a case up to date if the register has changed for it.
+// correctCase applies to one case any configuration changes that the case has not recorded yet, and returns their
+// effects. The fence parameter is the fencing token of the district's lease, or 0 if no lease is held.
 func (s *Scheduler) correctCase(
 	ctx context.Context, read *txn.Read, state *configlog.State, now time.Time, fence int64,
 ) ([]Adjustment, error) {
-	// A damaged case must not hold back the cursor, or every query would go through all open cases. It raises an alert
-	// instead, and follows the register with its first decision after the repair.
+	// Skip a damaged case without an error. Otherwise the change would never count as applied, and every query would
+	// have to check all open cases. The damage raises its own alert, and the case catches up with the configuration
+	// after it is repaired.
 	if read.Err != nil {
 		return nil, nil
 	}
@@ -255,7 +275,7 @@ func (s *Scheduler) correctCase(
 		return nil, nil
 	}
 
-	// A request without a command writes only what is due, which includes the changes of the register.
+	// Without a command, Execute writes only what is due, which includes configuration changes.
 	target := txn.Target{Key: record.KeyOf(&read.Row), At: now, Fence: fence}
 	result, err := s.cases.Execute(ctx, target, nil, nil)
 	return Adjustments(read.Machine, &read.Row, read.Case, result.Entries, time.Time{}), err

@@ -21,16 +21,19 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// openWritten opens a child with a written procedure at the first instant at which its district accepts it, unless it
-// exists. It returns that instant, or zero if the child must wait. Its parent then waits too, because a missing child
-// is no answer.
+// openWritten tries to open a child case that has its own published ("written") procedure, rather than one derived from
+// its parent's. The child is dated at the earliest time when its district can accept it. openWritten returns that time.
+// If the child already exists, it returns the child's opening time.
+//
+// It returns the zero time if the district is not ready, for example because it has not adopted the procedure. The
+// child must then be tried again later, and the parent keeps waiting for it.
 func (co *Relay) openWritten(ctx context.Context, msg *Message, req *journal.ChildRequest) (time.Time, error) {
 	key, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {
 		return time.Time{}, err
 	}
 	opened, err := co.cases.ReadCase(ctx, key)
-	if err == nil { // the message has been delivered before
+	if err == nil { // the message has already been delivered
 		return opened.Case.Opened, nil
 	}
 	if !errors.Is(err, store.ErrNotFound) {
@@ -42,8 +45,8 @@ func (co *Relay) openWritten(ctx context.Context, msg *Message, req *journal.Chi
 		return time.Time{}, err
 	}
 
-	// At home the cached register usually lets the child open, which spares a read of the store. Another district's may
-	// lack the withdrawal of its consent.
+	// Within one district, try the cached configuration first, which usually saves a read. Do not use the cache for
+	// another district, which may have withdrawn its consent since.
 	if req.District == msg.From.District {
 		at, err := co.openWhenAccepted(ctx, child, co.configLogs.Get)
 		if err != nil {
@@ -64,23 +67,28 @@ func (co *Relay) openWritten(ctx context.Context, msg *Message, req *journal.Chi
 	return co.openWhenAccepted(ctx, child, co.configLogReader())
 }
 
-// openWhenAccepted is [Courier.openWritten] by the register that read returns. An opening that is refused is tried
-// again after each later change of that register, which may have supplied a missing unit.
+// openWhenAccepted opens a child case, dated at the earliest time when its district can accept it, and returns that
+// time. It returns the zero time if the child must wait. The read parameter supplies the district's configuration.
+//
+// An opening can be refused, for example if the district has no unit to handle the child. A later change to the
+// configuration may have fixed that, so openWhenAccepted tries again as of each later change.
 func (co *Relay) openWhenAccepted(
 	ctx context.Context, child *writtenChild, read directory.ConfigLogReader,
 ) (time.Time, error) {
 	state, err := read(ctx, child.District)
-	if errors.Is(err, directory.ErrNoDistrict) { // it may be created later, so the child waits instead of failing
+	if errors.Is(err, directory.ErrNoDistrict) { // the district may be created later, so wait instead of failing
 		return time.Time{}, nil
 	}
 	if err != nil {
 		return time.Time{}, err
 	}
-	if state.HasLeft() { // the district has moved to another database, and takes no cases here
+	if state.HasLeft() { // the district has been relocated to another database, and takes no cases here
 		return time.Time{}, nil
 	}
 
-	// A district that was behind its standard takes the child only once it has the version that the others had.
+	// The child's procedure version is chosen as of child.dated, and the child cannot open before child.earliest. The
+	// district may have recorded a scheduled change of version late, for example after an outage. Start after that
+	// record too, so that the child gets the version that should have applied.
 	earliest := calendar.Later(child.earliest, state.CaughtUpWith(child.dated))
 	for from := directory.AfterLastRecord(state, earliest); ; {
 		at, err := co.acceptedFrom(ctx, state, child, from)
@@ -107,8 +115,11 @@ func (co *Relay) openWhenAccepted(
 	}
 }
 
-// tryOpening opens a child at an instant at which its district accepts it. It reports false if the opening is refused,
-// or misses something that it needs.
+// tryOpening tries to open a child case at the given time, and reports whether the child now exists. The caller must
+// have checked with [Relay.acceptedFrom] that the district accepts the child at that time.
+//
+// It returns an error only if the failure may be temporary. A failure that a retry would not cure, such as a refusal,
+// is logged and gives false.
 func (co *Relay) tryOpening(
 	ctx context.Context, state *configlog.State, child *writtenChild, at time.Time,
 ) (isOpen bool, err error) {
@@ -124,14 +135,18 @@ func (co *Relay) tryOpening(
 	return co.checkFailedOpening(ctx, child.parentKey, child.key, failure)
 }
 
-// acceptedFrom returns the first instant, not before from, at which a district accepts a child: it has a version that
-// applies and, unless it is the parent's own, it consents to the parent's. It returns zero if there is none yet.
+// acceptedFrom returns the earliest time at which a district can accept a child case, or the zero time if it cannot
+// yet. The from parameter is the time at which the search starts.
+//
+// There are two conditions. The district must run a version of the child's procedure; see [Relay.firstAcceptance]. If
+// the parent is in another district, the child's district must also have consented to take work from there.
 func (co *Relay) acceptedFrom(
 	ctx context.Context, state *configlog.State, child *writtenChild, from time.Time,
 ) (time.Time, error) {
 	asker := child.parentKey.District
 
-	// Either condition may end before the other begins, so they are tried in turn until both hold at one instant.
+	// One condition may stop holding before the other starts, so check them alternately until both hold at the same
+	// time.
 	for !from.IsZero() {
 		runsFrom, err := co.firstAcceptance(ctx, state, child, from)
 		if err != nil {
@@ -152,8 +167,9 @@ func (co *Relay) acceptedFrom(
 	return time.Time{}, nil
 }
 
-// configLogReader returns how the courier reads the registers that decide whether a child opens. A query may open many
-// children in memory, and must not read a register for each.
+// configLogReader returns the function that the relay uses to read a district's configuration before opening a child
+// case. Background delivery always checks the store for new records. A query, which delivers in memory, accepts a
+// recently cached configuration, because it may open many children and must not read the store for each.
 func (co *Relay) configLogReader() directory.ConfigLogReader {
 	if co.instantDelivery {
 		return co.configLogs.Recent
@@ -161,8 +177,11 @@ func (co *Relay) configLogReader() directory.ConfigLogReader {
 	return co.configLogs.Refresh
 }
 
-// firstAcceptance goes through the changes of a register from the instant at, and returns the first instant at which
-// the district runs a version of the child's procedure that applies. It returns zero if there is none yet.
+// firstAcceptance returns the earliest time at which a district has a version of a child case's procedure that the
+// child can use. The district must have adopted the version, and the version's legal start date must have come. The
+// result is the zero time if there is no such version yet.
+//
+// The search starts at the given time, and goes forward through the district's configuration history.
 func (co *Relay) firstAcceptance(
 	ctx context.Context, state *configlog.State, child *writtenChild, at time.Time,
 ) (time.Time, error) {
@@ -176,7 +195,8 @@ func (co *Relay) firstAcceptance(
 			return at, nil
 		}
 
-		// A version that applies only later counts if no change of the register can replace it before then.
+		// If the version comes into force later, use that date, unless a configuration change could replace the version
+		// first.
 		nextChange := state.Timeline.NextChange(at)
 		if runsVersion && (nextChange.IsZero() || !begins.After(nextChange)) {
 			return co.ifReached(ctx, child.District, begins)
@@ -184,12 +204,13 @@ func (co *Relay) firstAcceptance(
 		if nextChange.IsZero() {
 			return time.Time{}, nil
 		}
-		at = nextChange.Add(calendar.Tick) // a record counts only after its instant
+		at = nextChange.Add(calendar.Tick) // a record takes effect just after its own time
 	}
 }
 
-// ifReached returns an instant if it has come. Otherwise it returns zero, and has the deferred
-// children of a district tried again then.
+// ifReached is called when a child case cannot be opened before a given time. If that time has come, ifReached returns
+// it. Otherwise it returns the zero time, and asks the scheduler to retry the district's waiting children when the time
+// comes.
 func (co *Relay) ifReached(ctx context.Context, district string, at time.Time) (time.Time, error) {
 	now, err := co.clock.Now(ctx)
 	if err != nil {
@@ -202,14 +223,17 @@ func (co *Relay) ifReached(ctx context.Context, district string, at time.Time) (
 	return at, nil
 }
 
-// deferredChild is the value of an item of [kv.Child]: the entry that requested the child.
+// deferredChild is stored in [kv.Child] for a child case that cannot be opened yet, so that the opening can be retried.
+// It identifies the entry in the parent's journal that asked for the child.
 type deferredChild struct {
 	District string    `json:"district"`
 	Case     uuid.UUID `json:"case"`
 	Seq      int64     `json:"seq"`
 }
 
-// openOrDefer opens a child with a written procedure, or else stores an item, so that it is tried again.
+// openOrDefer opens a child case that has its own published procedure. If the child's district is not ready, for
+// example because it has not adopted the procedure, openOrDefer stores a [deferredChild] so that the scheduler retries
+// later.
 func (co *Relay) openOrDefer(ctx context.Context, msg *Message, req *journal.ChildRequest) error {
 	at, err := co.openWritten(ctx, msg, req)
 	if err != nil {
@@ -221,7 +245,7 @@ func (co *Relay) openOrDefer(ctx context.Context, msg *Message, req *journal.Chi
 
 	deferred := deferredChild{District: msg.From.District, Case: msg.From.Case, Seq: msg.Entry.Seq}
 	err = kv.Child.Put(ctx, co.store, req.District, req.ID, deferred)
-	// A projection cannot store items. Its query must not fail for that, and just sees no child yet.
+	// A query runs on a read-only overlay. The query must not fail, and simply sees no child yet.
 	if errors.Is(err, store.ErrReadOnly) {
 		return nil
 	}
@@ -229,12 +253,14 @@ func (co *Relay) openOrDefer(ctx context.Context, msg *Message, req *journal.Chi
 		return err
 	}
 
-	// The procedure may have been recorded meanwhile, by someone who did not see the item.
+	// Try once more. Another process may have adopted the procedure just now, and looked for deferred children before
+	// this one was stored.
 	return co.completeDeferred(ctx, msg, req)
 }
 
-// openDeferredChildren opens the deferred children that a district can take now, and
-// removes their items.
+// openDeferredChildren retries all child cases that are waiting to be opened in a district. Children that the district
+// now accepts are opened, and removed from the waiting list in [kv.Child]. A failure in one child does not stop the
+// others.
 func (co *Relay) openDeferredChildren(ctx context.Context, district string) error {
 	items, err := kv.Child.Items(ctx, co.store, district)
 	if err != nil {
@@ -249,7 +275,8 @@ func (co *Relay) openDeferredChildren(ctx context.Context, district string) erro
 	return errors.Join(errs...)
 }
 
-// openDeferredChild is [Courier.completeDeferred] for an item of [kv.Child].
+// openDeferredChild retries one child case that is waiting to be opened. The item is the child's record in [kv.Child],
+// which points to the parent's entry that asked for the child.
 func (co *Relay) openDeferredChild(ctx context.Context, item store.Item) error {
 	msg, err := co.readDeferredRequest(ctx, item)
 	if err != nil {
@@ -264,8 +291,9 @@ func (co *Relay) openDeferredChild(ctx context.Context, item store.Item) error {
 	return co.completeDeferred(ctx, msg, &requests[i])
 }
 
-// completeDeferred opens a deferred child and removes its item, unless the child must wait longer. The item goes last,
-// so that the next call completes one that was interrupted.
+// completeDeferred tries to open a child case that had to wait for its district, and does nothing if the child must
+// wait longer. After opening the child, it delivers the messages that the child has missed, and removes the child from
+// the waiting list. The removal comes last, so that an interrupted call is completed by the next attempt.
 func (co *Relay) completeDeferred(ctx context.Context, msg *Message, req *journal.ChildRequest) error {
 	at, err := co.openWritten(ctx, msg, req)
 	if err != nil {
@@ -281,8 +309,9 @@ func (co *Relay) completeDeferred(ctx context.Context, msg *Message, req *journa
 	return kv.Child.Delete(ctx, co.store, req.District, req.ID)
 }
 
-// readDeferredRequest returns the message that an item of [kv.Child] names. Its Entry is zero if the parent's journal
-// is not that long.
+// readDeferredRequest loads the parent's journal entry that asked for a child case which is still waiting to be opened.
+// The item must hold a [deferredChild]. The returned Entry is zero if the parent's journal no longer has that entry, as
+// after a restore.
 func (co *Relay) readDeferredRequest(ctx context.Context, item store.Item) (*Message, error) {
 	deferred, err := kv.Decode[deferredChild](item)
 	if err != nil {
@@ -303,9 +332,12 @@ func (co *Relay) readDeferredRequest(ctx context.Context, item store.Item) (*Mes
 	return msg, nil
 }
 
-// redeliver gives a deferred child what its parent has told its children since the request msg. It must be called after
-// the opening, so that later messages reach the child by themselves. Erasures are not repeated, because the opening
-// copies private values from the parent's store, which no longer has the erased ones.
+// redeliver sends a child case the messages that it missed while it was waiting to be opened. These are the parent's
+// exclusions of officers, notices and data corrections. The msg parameter is the parent's entry that asked for the
+// child.
+//
+// Call redeliver after opening the child, so that any later message reaches the child in the normal way. Erasures need
+// no redelivery, because the child copies its personal data from the parent, where the erased values are already gone.
 func (co *Relay) redeliver(ctx context.Context, msg *Message, req *journal.ChildRequest, openedAt time.Time) error {
 	child, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {
@@ -316,14 +348,14 @@ func (co *Relay) redeliver(ctx context.Context, msg *Message, req *journal.Child
 		return err
 	}
 
-	missed := slices.Clone(caseJournal.Entries) // caches share the journal
+	missed := slices.Clone(caseJournal.Entries) // the journal is shared with caches
 	missed = slices.DeleteFunc(missed, func(e journal.Entry) bool { return e.Seq <= msg.Entry.Seq })
-	// No message can reach the child before its opening.
+	// A message cannot be dated before the child's opening.
 	for i := range missed {
 		missed[i].At = calendar.Later(missed[i].At, openedAt)
 	}
 
-	// Exclusions come first, because the officer can read the child until then.
+	// Deliver exclusions first, because an excluded officer can read the child until they arrive.
 	for i := range missed {
 		if missed[i].Kind != journal.Excluded {
 			continue
@@ -344,23 +376,26 @@ func (co *Relay) redeliver(ctx context.Context, msg *Message, req *journal.Child
 		}
 	}
 
-	// The parent may also have corrected values that the child has just been given by the original request.
+	// The child was opened with the values in the original request, which the parent may have corrected since.
 	_, err = co.sendCorrections(ctx, msg.From, child, math.MaxInt64, openedAt)
 	return err
 }
 
-// retryChildren opens the deferred children of a district that it can take now. Call it when
-// [districtWorker.childrenAreDue].
+// retryChildren tries again to open the child cases that a district could not accept earlier, for example because it
+// had not adopted their procedure. It also resets the schedule for the next attempt. Call it when
+// [districtWorker.childrenAreDue] reports true.
 func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now time.Time) error {
 	state, err := s.configLogs.Refresh(ctx, w.district)
 	if err != nil {
 		return err
 	}
-	// A try just after a midnight is repeated, because another node may still be deferring a child until that midnight.
+	// Schedule a retry for the next midnight, when a procedure version may come into force. If the last midnight has
+	// only just passed, use that one instead, so that this attempt is soon repeated. Another node may still be storing
+	// a child that waits for that midnight.
 	zone := state.Zone()
 	nextMidnight := zone.At(zone.DateOf(now.Add(-summary.RenewalInterval))+1, 0)
 
-	// This comes before the try, because a child that still has to wait sets the next date.
+	// Reset the schedule before the attempt, because a child that still has to wait sets childrenDue again.
 	w.mu.Lock()
 	w.childrenDue = time.Time{}
 	w.childrenTriedAt = now
@@ -368,7 +403,7 @@ func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now ti
 	w.mu.Unlock()
 
 	if err := s.relay.openDeferredChildren(ctx, w.district); err != nil {
-		w.expectChildren(now) // so that the next round tries again
+		w.expectChildren(now) // try again in the next round
 		return err
 	}
 	return nil

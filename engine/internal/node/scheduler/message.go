@@ -16,28 +16,31 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Message is an entry that affects other cases: it requests children, notifies them, closes them
-// to an officer, reports to a parent, transfers its case, or corrects or erases values that relatives hold, too.
+// Message is a journal entry that affects other cases, and so must be delivered by the [Relay]. For example, it may ask
+// for a child case, report a child's result to its parent, or correct data that a related case has copied. [IsMessage]
+// has the full list.
 //
-// A message takes effect once, however often it is delivered: the ids of children are
-// derived, and a case remembers which messages have reached it.
+// Delivery is idempotent, because the ids of child cases are deterministic, and each case remembers which messages it
+// has received.
 type Message struct {
-	// From is the case whose journal has Entry.
+	// From is the sender: the case whose journal contains Entry.
 	From  store.Key
 	Entry journal.Entry
 }
 
-// sender names the entry in a command for a relative.
+// sender identifies the message by its case and sequence number, for use in the command that is sent to the recipient.
 func (m *Message) sender() decider.Sender {
 	return decider.Sender{Case: m.From.Case.String(), Seq: m.Entry.Seq}
 }
 
-// isUrgent reports whether personal data stays readable for as long as the message has not arrived.
+// isUrgent reports whether the message erases personal data or excludes an officer from a case. Such a message must not
+// wait, because the data stays readable until it is delivered.
 func (m *Message) isUrgent() bool {
 	return m.Entry.Kind == journal.Erased || m.Entry.Kind == journal.Excluded
 }
 
-// IsMessage reports whether an entry of a case affects other cases.
+// IsMessage reports whether a journal entry affects other cases, and so must be delivered by the [Relay]. The hasParent
+// parameter says whether the entry belongs to a child case, whose ending must be reported to its parent.
 func IsMessage(e *journal.Entry, hasParent bool) bool {
 	if len(e.ChildRequests) > 0 || len(e.Notices) > 0 {
 		return true
@@ -51,7 +54,8 @@ func IsMessage(e *journal.Entry, hasParent bool) bool {
 	}
 }
 
-// concernsParent reports whether the parent of a case, if it has one, must learn of an entry.
+// concernsParent reports whether a child case must report a journal entry to its parent. That is so if the entry ends
+// the child, reopens it, or records that the child stays open although the parent has ended.
 func concernsParent(e *journal.Entry) bool {
 	endsCase := e.Outcome != ""
 	isOpen := e.Assignee != journal.Assignee{}
@@ -59,8 +63,9 @@ func concernsParent(e *journal.Entry) bool {
 	return endsCase || e.Kind == journal.Reopened || repliesToParentEnd
 }
 
-// mayBeMessage is IsMessage for a record of the log, which does not show whether its case
-// has a parent. An unreadable record counts, so that delivery reports it.
+// mayBeMessage reports whether a record in a district's log may need to be delivered to other cases. It assumes that
+// the record's case has a parent, because the log does not say. It returns true for a record that cannot be decoded, so
+// that delivery reports the damage.
 func mayBeMessage(rec store.Record) bool {
 	e, err := record.DecodeEntry(rec)
 	if err != nil {
@@ -69,10 +74,13 @@ func mayBeMessage(rec store.Record) bool {
 	return IsMessage(&e, true) || txn.ChangesLinks(&e)
 }
 
-// Relay carries out messages between cases. It is safe for concurrent use.
+// Relay delivers messages between cases, using the journals as a transactional outbox. For example, it opens the child
+// case that a parent has asked for, and later reports the child's result to the parent. See [Message]. A Relay is safe
+// for concurrent use.
 type Relay struct {
-	// CatchUp reconciles a district if it is behind its standard at an instant. It must be set before the node runs, and
-	// is nil in a query, which writes nothing.
+	// CatchUp brings a district's configuration up to date with the settings that it shares with the rest of its
+	// province. The relay calls it before deciding that the district cannot accept a child case yet. It must be set
+	// before background work starts. It is nil during a query, which must not write.
 	CatchUp func(ctx context.Context, district string, at time.Time) time.Time
 
 	store           store.Store
@@ -83,7 +91,7 @@ type Relay struct {
 	cases           *txn.Cases
 	log             *slog.Logger
 	instantDelivery bool
-	workers         *districtWorkers // told when a deferred child can be opened
+	workers         *districtWorkers // notified of the time at which a waiting child case can be opened
 }
 
 func newRelay(config Config, workers *districtWorkers) *Relay {
@@ -100,9 +108,11 @@ func newRelay(config Config, workers *districtWorkers) *Relay {
 	}
 }
 
-// Deliver carries out one message. acted reports whether it had a recipient, so that the scheduler looks for the work
-// that it may have caused. An erasure counts as having one, because it acts on its own case. After an error, some of
-// the recipients may have got the message, and it is safe to deliver it again.
+// Deliver applies one message (a journal entry that affects other cases) to each of its recipients. After an error,
+// some recipients may already have the message, but it is safe to deliver it again.
+//
+// The acted result reports whether there was a recipient, so that the scheduler knows to look for new work. For an
+// erasure of personal data, the sending case itself counts as a recipient.
 func (co *Relay) Deliver(ctx context.Context, msg *Message) (acted bool, err error) {
 	entry := &msg.Entry
 	switch entry.Kind {
@@ -115,18 +125,18 @@ func (co *Relay) Deliver(ctx context.Context, msg *Message) (acted bool, err err
 		return co.deliverCorrection(ctx, msg)
 	case journal.Excluded:
 		return co.PassExclusion(ctx, msg.From, entry)
-	case journal.Transferred: // an office that is down must not keep the case from its new district
+	case journal.Transferred: // deliver the transfer even if a child's district is down
 		_, err := co.deliverToChildren(ctx, msg)
 		return true, errors.Join(err, co.DeliverTransfer(ctx, msg))
 	}
 
-	// Any other entry may have several kinds of recipient.
+	// Any other entry may have both children and a parent as recipients.
 	acted, err = co.deliverToChildren(ctx, msg)
 	if err != nil {
 		return false, err
 	}
 
-	// A case takes no corrections from its relatives while it has ended, so a reopened one must catch up on them.
+	// An ended case accepts no corrections from related cases, so a reopened case must catch up on them.
 	if entry.Kind == journal.Reopened {
 		corrected, err := co.fetchMissedCorrections(ctx, msg)
 		if err != nil {
@@ -145,7 +155,11 @@ func (co *Relay) Deliver(ctx context.Context, msg *Message) (acted bool, err err
 	return acted || notified, nil
 }
 
-// deliverCorrection passes on the values that msg corrects, and then opens and recalls the requests that it replaces.
+// deliverCorrection delivers an entry that corrects a case's data, and reports whether there was any recipient. It
+// first forwards the corrected values to the related cases that have copies.
+//
+// A correction can also replace the case's requests to other offices, which are child cases. deliverCorrection then
+// opens the new requests, and tells the old ones that they are no longer needed.
 func (co *Relay) deliverCorrection(ctx context.Context, msg *Message) (acted bool, err error) {
 	passedOn, err := co.passOnCorrection(ctx, msg)
 	if err != nil {
@@ -155,8 +169,8 @@ func (co *Relay) deliverCorrection(ctx context.Context, msg *Message) (acted boo
 	return passedOn || delivered, err
 }
 
-// deliverToChildren opens the children that a message requests, and then delivers its notices to children. It reports
-// whether it has dealt with any.
+// deliverToChildren opens the child cases that msg asks for, and then delivers the notices in msg to existing children.
+// It stops at the first error. It reports whether msg had any such requests or notices.
 func (co *Relay) deliverToChildren(ctx context.Context, msg *Message) (acted bool, err error) {
 	for i := range msg.Entry.ChildRequests {
 		req := &msg.Entry.ChildRequests[i]
@@ -178,9 +192,9 @@ func (co *Relay) deliverToChildren(ctx context.Context, msg *Message) (acted boo
 	return acted, nil
 }
 
-// inDistrict does the part of a message that concerns a district. A district other than the sender's gets a timeout, so
-// that it cannot hold up the sender's work for long. On a virtual clock there is none, because a scenario must run the
-// same way however slow the machine is.
+// inDistrict runs one step of delivering a message. The part function performs the step, and the district parameter
+// says where its recipient is. If the recipient is outside the sender's district, the step gets a timeout. A slow
+// district then cannot hold up the sender's background work.
 func (co *Relay) inDistrict(
 	ctx context.Context, msg *Message, district string, part func(context.Context) error,
 ) error {
@@ -188,8 +202,8 @@ func (co *Relay) inDistrict(
 		return part(ctx)
 	}
 
-	// Instant delivery is that of a query, which delivers the pending messages in memory. It needs a
-	// *directory.MissingError to name a district that is down.
+	// Instant delivery is used by queries. Check the district first, because a query needs a *directory.MissingError to
+	// report which district is down.
 	if co.instantDelivery {
 		if err := co.districts.Reach(ctx, district); err != nil {
 			return err
@@ -198,7 +212,9 @@ func (co *Relay) inDistrict(
 	return co.withTimeout(ctx, part)
 }
 
-// withTimeout does work outside the sender's district within otherDistrictTimeout, unless the clock is virtual.
+// withTimeout calls the given function with a deadline of otherDistrictTimeout. Use it for any access to another
+// district, which may be slow or down. There is no deadline on a virtual clock, because a simulation must give the same
+// result however slow the machine is.
 func (co *Relay) withTimeout(ctx context.Context, part func(context.Context) error) error {
 	if co.clock.IsVirtual() {
 		return part(ctx)
@@ -208,7 +224,7 @@ func (co *Relay) withTimeout(ctx context.Context, part func(context.Context) err
 	return part(ctx)
 }
 
-// ignoreNotFound returns err, or nil if err is a [store.ErrNotFound].
+// ignoreNotFound returns nil if err matches [store.ErrNotFound], and otherwise returns err.
 func ignoreNotFound(err error) error {
 	if errors.Is(err, store.ErrNotFound) {
 		return nil

@@ -11,8 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/summary"
 )
 
-// Progress returns the logs of the named districts that exist, sorted, or of all if none is named.
-// Its errors are those of [directory.Directory.Names] and [directory.Gather].
+// Progress reports where each named district's log ends, and how far background work has processed that log. With no
+// names, it reports on all districts. The result is sorted by district, and omits districts that do not exist.
+//
+// If only some districts are unreachable, Progress returns the others together with a *directory.MissingError; see
+// [directory.Gather].
 func (s *Scheduler) Progress(ctx context.Context, names ...string) (logs []cursor.Log, err error) {
 	if len(names) == 0 {
 		names, err = s.directory.Names(ctx)
@@ -27,7 +30,8 @@ func (s *Scheduler) Progress(ctx context.Context, names ...string) (logs []curso
 	return logs, err
 }
 
-// readProgress reads where the logs of districts end, and how far their readers have come.
+// readProgress reads where the log of each named district ends, and how far the background tasks that deliver messages
+// and update case summaries have got.
 func (s *Scheduler) readProgress(ctx context.Context, names []string) (logs []cursor.Log, err error) {
 	heads, err := s.store.Districts(ctx, names...)
 	for _, head := range heads {
@@ -42,15 +46,17 @@ func (s *Scheduler) readProgress(ctx context.Context, names []string) (logs []cu
 	return logs, err
 }
 
-// Lags returns what has been awaited for more than a second: the calls of jobs that have not returned, and the
-// districts whose messages or summaries have not reached the end that the log had at an earlier call. It reads the
-// stored cursors, so it does not matter which node has the work, or why that is late. A short lag is normal, because
-// the scheduler lets entries accumulate for summaryPause.
+// Lags returns the background work that has been outstanding for more than a second, for use in alerts. That includes
+// running jobs, and districts whose message delivery or case summaries are behind their log. A short lag is normal,
+// because entries are processed in batches.
 //
-// Only a node that runs on a real clock has lags. Districts that do not answer stay as they were.
+// A district's lag is measured from the call of Lags that first noticed it. The progress is read from the store, so it
+// does not matter which process does the work. An unreachable district keeps its previous status.
+//
+// Lags returns nil unless [Scheduler.Run] is active and the clock is real.
 func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
-	// Lags are measured in real time. Without Run no loop is there to keep up, and on a virtual clock the summaries
-	// wait until somebody advances it, so a delay would be no sign of trouble.
+	// A delay is no sign of trouble here. Without Run, nothing is meant to keep up. On a virtual clock, summaries wait
+	// until somebody advances the clock.
 	if !s.health.IsRunning() || s.clock.IsVirtual() {
 		return nil, nil
 	}
@@ -58,7 +64,8 @@ func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
 	logs, progressErr := s.Progress(ctx)
 	for _, log := range logs {
 		reached := min(log.Delivered, log.Summarised)
-		// A district that has moved to another database gets no work here, so its cursors may stay behind for good.
+		// A district that has been relocated to another database gets no work here, so its cursors may stay behind for
+		// ever.
 		metadata := s.configLogs.LastMetadata(log.District) // nil if this node has none cached
 		hasLeft := metadata != nil && metadata.HasLeft
 		if reached >= log.End || hasLeft {
@@ -68,7 +75,7 @@ func (s *Scheduler) Lags(ctx context.Context) ([]health.Stall, error) {
 		}
 	}
 
-	// It is no error if only some districts do not answer, because the scheduler's loop reports those.
+	// Do not fail if only some districts are unreachable, because the background loop reports those.
 	_, err := directory.Missing(progressErr)
 	return s.health.Lags(), err
 }

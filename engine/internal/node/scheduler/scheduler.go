@@ -1,14 +1,22 @@
-// Package scheduler does the work that no caller asks for. It fires timers, and delivers the messages between cases.
+// Package scheduler does the engine's background work, such as firing timers and delivering messages between parent and
+// child cases. The engine's Run and RunOnce methods call it. Queries reuse its [Relay] to deliver pending messages in
+// memory.
 //
-// [Scheduler.Run] works in rounds. A round reads which districts have work, and makes one pass over each, in this
-// order: it corrects open cases after a change of the register (correct.go), opens the child cases that had to wait
-// (deferred.go), fires the timers that are due (sweep.go), has the [Courier] deliver messages (deliver.go), and writes
-// summaries (summarise.go). A lease gives each district to one of the nodes that share a store, and no round waits for
-// a district. [Scheduler.RunOnce] does the same without leases, until nothing is left.
+// [Scheduler.Run] works in rounds. Each round finds the districts that have work, and starts one pass over each without
+// waiting for it. A pass has these steps:
 //
-// Recurring work that needs no lease is a [Job]. Run and RunOnce call the jobs, and run the subscriptions too.
+//   - apply configuration changes to cases (correct.go);
+//   - open child cases that had to wait for their district (deferred.go);
+//   - fire the timers that are due (sweep.go);
+//   - deliver messages between cases (deliver.go);
+//   - update the stored case summaries (summarise.go).
 //
-// The package decides nothing about a case: every change goes through package txn.
+// Several nodes (running instances of the engine) can share a store. A lease ensures that only one node's loop works in
+// a district at a time. [Scheduler.RunOnce] does the same work without leases, and returns when nothing is left.
+//
+// Other recurring work is registered as a [Job]. Run and RunOnce call the jobs, and also run the subscriptions.
+//
+// This package contains no rules about cases: every change goes through package txn.
 package scheduler
 
 import (
@@ -32,45 +40,47 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// maxParallelCases is how many cases of a district are delivered or corrected at a time,
-// so that one commit serves many.
+// maxParallelCases is how many cases of one district are processed at once when delivering messages or applying a
+// configuration change. Concurrent changes are batched, so one commit serves many cases.
 const maxParallelCases = 256
 
-// Config says what a [Scheduler] works with.
+// Config holds the dependencies and settings of a [Scheduler].
 type Config struct {
 	// Store holds the cases, and the leases and cursors of districts.
 	Store store.Store
-	// Machines says from when the procedure version of a child case applies.
+	// Machines supplies the published procedures, for choosing the version of a child case.
 	Machines *catalogue.Machines
-	// Directory lists the districts, and knows which of them do not answer.
+	// Directory lists the districts, and tracks which of them are unreachable.
 	Directory *directory.Directory
-	// Districts stores the metadata of registers, and checks that another district answers.
+	// Districts reads where each district's logs end, and stores the cached summary of its configuration.
 	Districts *directory.Districts
 	// ConfigLogs supplies the organisation and calendar of each district.
 	ConfigLogs *directory.ConfigLogs
-	// Health is told of each round, and of work that fails or lags.
+	// Health receives reports of each round, and of work that fails or falls behind.
 	Health *health.Monitor
-	// Clock is the time by which timers fall due.
+	// Clock supplies the time against which timers are checked.
 	Clock *clock.Clock
-	// Epochs stops the loop when the store has gone back in time.
+	// Epochs detects that the database has been rolled back, as by a restore, so that the loop can restart.
 	Epochs *epoch.Tracker
 	// Cases reads cases, and makes every change to them.
 	Cases *txn.Cases
 	// Summaries builds the summaries that the scheduler stores.
 	Summaries *summary.Summariser
-	// Subscriptions is run by the scheduler, and told of commits and of the ends of logs.
+	// Subscriptions delivers journal entries to subscribers. The scheduler runs it, and tells it about new entries.
 	Subscriptions *subscription.Dispatcher
 	// Log gets a warning for each child case that cannot be opened.
 	Log *slog.Logger
-	// InstantDelivery is the same as in [txn.Config].
+	// InstantDelivery makes each message arrive at the time when it was sent. It is set for queries, which deliver in
+	// memory.
 	InstantDelivery bool
 	// LeasePeriod is how long a district's lease lasts.
 	LeasePeriod time.Duration
-	// Wakeup makes the loop plan a round without waiting for the next poll.
+	// Wakeup, when raised, makes the loop look for work without waiting for the next poll.
 	Wakeup concurrent.Signal
 }
 
-// Scheduler does the background work of one node. It is safe for concurrent use.
+// Scheduler does the background work of one engine instance, such as firing timers and delivering messages between
+// cases. It is safe for concurrent use.
 type Scheduler struct {
 	store         store.Store
 	directory     *directory.Directory
@@ -85,15 +95,15 @@ type Scheduler struct {
 	leasePeriod   time.Duration
 	wakeup        concurrent.Signal
 
-	id         uuid.UUID // identifies this node as the owner of leases
+	id         uuid.UUID // identifies this instance as the owner of leases
 	workers    districtWorkers
 	relay      *Relay
-	sweepSlots concurrent.WorkSlots // one for each case whose timers a sweep is firing
-	jobs       []Job                // those of AddJob
-	wakeAt     atomic.Int64         // when the loop wakes by itself, in Unix microseconds
+	sweepSlots concurrent.WorkSlots // limits how many cases have their timers fired at once
+	jobs       []Job                // registered with AddJob
+	wakeAt     atomic.Int64         // when the loop will next wake by itself, in Unix microseconds
 }
 
-// New returns a scheduler. It starts nothing.
+// New returns a Scheduler. No background work starts until [Scheduler.Run] or [Scheduler.RunOnce] is called.
 func New(config Config) *Scheduler {
 	s := &Scheduler{
 		store:         config.Store,
@@ -120,16 +130,19 @@ func New(config Config) *Scheduler {
 	return s
 }
 
-// Relay returns the courier with which the scheduler delivers messages.
+// Relay returns the [Relay] that the scheduler uses to deliver messages between cases.
 func (s *Scheduler) Relay() *Relay { return s.relay }
 
-// ClearCache drops what the scheduler and the subscriptions know of each district.
+// ClearCache discards the in-memory state, such as read positions, that the scheduler and the subscriptions keep for
+// each district.
 func (s *Scheduler) ClearCache() { s.workers.clear() }
 
-// Run does all background work until ctx ends, and returns once that work has stopped. It runs
-// the loop, which it restarts whenever the store has gone back in time, and calls each [Job] on a
-// goroutine of its own. It also looks for signs of a rollback that neither a commit nor a new connection
-// would show.
+// Run does all background work until ctx ends, and returns once that work has stopped. It fires timers, delivers
+// messages between cases, and calls each [Job] on its own goroutine. The poll parameter is the usual interval between
+// checks for new work.
+//
+// Run also watches for a rollback of the database, such as a restore from backup. After a rollback, it discards its
+// state for each district and restarts its loop.
 func (s *Scheduler) Run(ctx context.Context, poll time.Duration) {
 	end := s.health.BeginRun()
 	defer end()
@@ -145,12 +158,13 @@ func (s *Scheduler) Run(ctx context.Context, poll time.Duration) {
 		untilRollback, stop := s.epochs.UntilRolledBack(ctx)
 		s.runLoop(untilRollback, poll)
 		stop()
-		s.workers.clear() // the loop may have made new workers while it stopped
+		s.workers.clear() // the loop may have created new workers while it was stopping
 	}
 }
 
-// NoteCommit hands a commit of this node to the readers of its district, so that they need not read it back. It wakes
-// the loop if the commit gives it work.
+// NoteCommit is called after each commit that this process makes. It passes the new entries to message delivery,
+// summary updates and subscriptions, so that they need not read the entries back from the store. It wakes the
+// background loop if the commit contains a message for another case, or sets a timer that is due soon.
 func (s *Scheduler) NoteCommit(commit *txn.Committed) {
 	hasParent := commit.After.Parent.Case != ""
 	var messages []store.Record
@@ -160,7 +174,7 @@ func (s *Scheduler) NoteCommit(commit *txn.Committed) {
 		}
 	}
 
-	// The summary reader needs to know only which case has changed, and up to which entry.
+	// Updating a summary needs only the case and its last entry, not the contents of the entries.
 	changed := []store.Record{{Case: commit.Case, Seq: commit.After.Seq, Position: commit.Last()}}
 
 	w := s.workers.get(commit.District)
@@ -170,6 +184,6 @@ func (s *Scheduler) NoteCommit(commit *txn.Committed) {
 	s.wakeLoop(commit.Wake, len(messages) > 0)
 }
 
-// NoteDamage tells the scheduler that the journal of a case cannot be folded. Its next round gives the case a
-// provisional summary, by which every node's lists and alerts learn of the damage.
+// NoteDamage tells the scheduler that a case's journal is damaged and cannot be replayed. The scheduler's next round
+// stores a provisional summary for the case, so that lists and alerts in every process show the damage.
 func (s *Scheduler) NoteDamage(key store.Key) { s.workers.get(key.District).noteDamage(key.Case) }

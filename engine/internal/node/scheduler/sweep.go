@@ -16,14 +16,13 @@ import (
 )
 
 const (
-	// maxFiring is how many cases all sweeps together work on at a time: two batches, one
-	// being decided while the other is committed.
+	// maxFiring is the maximum number of cases whose timers are fired concurrently, across all districts. It allows two
+	// batches, so that one can be prepared while the other is committed.
 	maxFiring = 2 * batch.MaxChanges
 )
 
-// sweep fires the timers of every case of a district in which something is due at or before now, and
-// reports whether it changed any. A case that fails is named in the error and does not
-// hold back the others.
+// sweep fires all timers in a district that are due at or before now, and reports whether any case changed. A failing
+// case does not stop the others, and is named in the returned error.
 func (s *Scheduler) sweep(ctx context.Context, w *districtWorker, now time.Time) (fired bool, err error) {
 	pass := &sweepPass{
 		scheduler: s,
@@ -36,27 +35,29 @@ func (s *Scheduler) sweep(ctx context.Context, w *districtWorker, now time.Time)
 	return pass.changed.Load(), errors.Join(pass.errs.Join(), startErr)
 }
 
-// sweepPass is the state of one call of [Scheduler.sweep].
+// sweepPass holds the state of one call to [Scheduler.sweep], which fires a district's due timers with one goroutine
+// per case.
 type sweepPass struct {
 	scheduler *Scheduler
 	worker    *districtWorker
 	now       time.Time
-	// slots limits the goroutines of this pass. The scheduler's sweepSlots cannot, because one of those passes to
-	// the next case after a timeout.
+	// slots limits the number of goroutines in this pass. The scheduler's shared sweepSlots is not enough for that,
+	// because it releases a slot after a timeout even if the goroutine is still running.
 	slots chan struct{}
 
 	firing  sync.WaitGroup
-	changed atomic.Bool // a case has got new entries
-	fenced  atomic.Bool // a commit has found that the lease is lost
+	changed atomic.Bool // at least one case got new entries
+	fenced  atomic.Bool // a commit failed because this node lost the district's lease
 	errs    concurrent.Errors
 }
 
-// startDueCases starts a goroutine for each case that is due. Those that the node has not cached are loaded together,
-// like the cases of any concurrent callers. It reads no further page once ctx has ended or the lease is lost.
+// startDueCases starts a goroutine for each of the district's cases that has a due timer. The caller must wait for the
+// goroutines with p.firing. No further page of cases is read once ctx is done or this node has lost its lease on the
+// district.
 func (p *sweepPass) startDueCases(ctx context.Context) error {
 	var after store.PageKey
 	for ctx.Err() == nil && !p.fenced.Load() {
-		// A sweep of many pages may take longer than the lease lasts.
+		// Renew the lease for each page, because a long sweep could otherwise outlast it.
 		if err := p.scheduler.keepLease(ctx, p.worker); err != nil {
 			return err
 		}
@@ -65,7 +66,7 @@ func (p *sweepPass) startDueCases(ctx context.Context) error {
 			return err
 		}
 
-		fence := p.worker.fence // the next page may renew the lease while the timers of these cases fire
+		fence := p.worker.fence // copied, because the next page may renew the lease while these goroutines run
 		for i := range due {
 			p.slots <- struct{}{}
 			releaseSlot := p.scheduler.sweepSlots.Take()
@@ -81,10 +82,11 @@ func (p *sweepPass) startDueCases(ctx context.Context) error {
 		}
 		after = next
 	}
-	return nil // fireTimers has reported a lost lease already, and the cases that were not reached stay due
+	return nil // fireTimers has reported any lost lease, and the remaining cases stay due
 }
 
-// fireTimers fires the timers of one case, and records the result in the pass.
+// fireTimers fires the due timers of one case, and records any change or error in p. The fence parameter is the fencing
+// token of this node's lease on the district. The store rejects the commit if another node has taken the lease.
 func (p *sweepPass) fireTimers(ctx context.Context, row *store.Row, fence int64) {
 	target := txn.Target{Key: record.KeyOf(row), At: p.now, Fence: fence}
 	result, err := p.scheduler.cases.Execute(ctx, target, nil, nil)
@@ -95,7 +97,7 @@ func (p *sweepPass) fireTimers(ctx context.Context, row *store.Row, fence int64)
 		return
 	}
 
-	// A lost lease fails every case that is under way, and is reported once.
+	// A lost lease fails every case in progress, so report it only once.
 	if errors.Is(err, store.ErrFenced) {
 		if wasReported := p.fenced.Swap(true); wasReported {
 			return

@@ -15,8 +15,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// versionAtRequest returns the version that a case had when it made the request with an id. The request's procedure is
-// derived from that version, even if the case has migrated while the request was on its way.
+// versionAtRequest returns the procedure version that a case had when it requested the child case with the given id.
+// The parent may have migrated to another version before the child is opened. The child's procedure must still be
+// derived from the version at the time of the request.
 func (co *Relay) versionAtRequest(ctx context.Context, key store.Key, c *casefile.Case, id string) (int, error) {
 	if len(c.Former) == 0 { // the case has never migrated
 		return c.Version, nil
@@ -43,15 +44,19 @@ func (co *Relay) versionAtRequest(ctx context.Context, key store.Key, c *casefil
 	return version, nil
 }
 
-// writtenChild is a child with a written procedure that is to be opened.
+// writtenChild describes a child case that is waiting to be opened, and that runs a separately published ("written")
+// procedure. Other child cases run a procedure that is derived from their parent's.
 type writtenChild struct {
 	*journal.ChildRequest
 	key, parentKey store.Key
-	parent         catalogue.Published // the version that will read the child's ending
-	dated          time.Time           // see [Courier.dateOfRules]
-	earliest       time.Time           // the request, or the parent's migration if that came later
+	parent         catalogue.Published // the parent's current procedure version, which will receive the child's result
+	dated          time.Time           // the date that selects the child's procedure version; see [Relay.dateOfRules]
+	earliest       time.Time           // the earliest time of opening: the later of dated and the time of the request
 }
 
+// newWrittenChild collects what is needed to open a child case that has a published procedure of its own (a "written"
+// procedure), instead of one derived from its parent's. The message holds the parent's entry that requested the child.
+// The key identifies the child.
 func (co *Relay) newWrittenChild(
 	ctx context.Context, msg *Message, req *journal.ChildRequest, key store.Key,
 ) (*writtenChild, error) {
@@ -73,8 +78,12 @@ func (co *Relay) newWrittenChild(
 	return child, nil
 }
 
-// dateOfRules returns the instant whose versions the children of a case get: its latest migration, or else its receipt.
-// A case that is a child itself passes on the date of its parent.
+// dateOfRules returns the date that selects the procedure versions for the children of c. A child gets the version of
+// its own procedure that applied on that date, if that version is usable; see [Relay.versionOfWritten].
+//
+//   - If c has migrated to another version, the date is that of its latest migration.
+//   - Otherwise, if c is a top-level case, the date is when its application was received.
+//   - Otherwise c is itself a child, and uses the date of its own parent.
 func (co *Relay) dateOfRules(ctx context.Context, key store.Key, c *casefile.Case) (time.Time, error) {
 	if len(c.Former) > 0 {
 		return co.dateOfMigration(ctx, key, c)
@@ -92,10 +101,15 @@ func (co *Relay) dateOfRules(ctx context.Context, key store.Key, c *casefile.Cas
 		return c.Opened, ignoreNotFound(err) // the parent may be in another database
 	}
 	dated, err := co.dateOfRules(ctx, parentKey, parent.Case)
-	return calendar.Earliest(dated, c.Opened), err // a later migration of the parent has left this case as it was
+	return calendar.Earliest(dated, c.Opened), err // ignore any migration of the parent after c was opened
 }
 
-// dateOfReceipt returns the receipt that chose the version of a case, even if a head has yet to confirm it.
+// dateOfReceipt returns when a case's application counts as received, for the purpose of choosing procedure versions.
+// That is the recorded time of receipt, with one exception.
+//
+// An officer can state that the application arrived earlier, and a unit head must then confirm the statement. While the
+// confirmation is pending, the case may already run the version that was in force at the stated time. In that
+// situation, dateOfReceipt returns the stated time.
 func (co *Relay) dateOfReceipt(ctx context.Context, c *casefile.Case) (time.Time, error) {
 	if c.Pending == nil || c.Pending.Event != journal.EventReceivedEarlier {
 		return c.CountsFrom(), nil
@@ -111,7 +125,10 @@ func (co *Relay) dateOfReceipt(ctx context.Context, c *casefile.Case) (time.Time
 	return c.CountsFrom(), nil
 }
 
-// dateOfMigration returns when a case last migrated or, if that was to the version of its receipt, the receipt.
+// dateOfMigration returns the time at which a case was last migrated to another procedure version.
+//
+// A case can also migrate because its time of receipt was corrected, and a different version was in force at that time.
+// For such a migration, dateOfMigration returns the time of receipt, because that time selected the version.
 func (co *Relay) dateOfMigration(ctx context.Context, key store.Key, c *casefile.Case) (dated time.Time, err error) {
 	_, err = txn.WalkJournal(ctx, co.store, key, c.Seq, func(e *journal.Entry) error {
 		switch {
@@ -126,13 +143,22 @@ func (co *Relay) dateOfMigration(ctx context.Context, key store.Key, c *casefile
 	return dated, err
 }
 
-// versionOfWritten returns the version in which a district would open a child at an instant, or 0, and from when that
-// applies. It is the version for the parent's date. If the parent does not fit that one, as when the two districts
-// adopted at different times, it is the version in force, provided that the parent fits it.
+// versionOfWritten chooses the procedure version for a child case that is to be opened at the given time. It is for
+// children that have a published procedure of their own (a "written" procedure), instead of one derived from their
+// parent's.
+//
+// The first choice is the version that applied in the child's district on child.dated. That date comes from the parent,
+// and is for example when the parent's application was received; see [Relay.dateOfRules]. The first choice may be
+// unusable, as when it is incompatible with the parent's procedure. The second choice is the version in force when the
+// child opens. If neither is usable, the result is 0.
+//
+// The result appliesFrom is when the chosen version takes legal effect, or zero if it has no such date.
 func (co *Relay) versionOfWritten(
 	ctx context.Context, state *configlog.State, child *writtenChild, at time.Time,
 ) (version int, appliesFrom time.Time, err error) {
-	// A version that is adopted again must not open the child in the time for which the procedure was withdrawn.
+	// Return 0 if the child's district has not run the procedure at any time from child.dated to the opening. Otherwise
+	// the child could open in a period in which the procedure was withdrawn. The list of adopted versions has a 0 for
+	// each withdrawal.
 	adopted := state.Timeline.VersionsBefore(child.Procedure, at)
 	adoptedByDate := state.Timeline.VersionsBefore(child.Procedure, calendar.Earliest(child.dated, at))
 	sinceDate := adopted[max(0, len(adoptedByDate)-1):]

@@ -20,33 +20,35 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Config says what a [Dispatcher] works with.
+// Config holds the dependencies of a [Dispatcher].
 type Config struct {
-	// Store holds the logs, and the cursors, parked cases and dead letters of subscriptions.
+	// Store holds the districts' logs, and each subscription's progress and failed deliveries.
 	Store store.Store
-	// Machines supplies the procedure versions of a [Journal].
+	// Machines looks up the procedure versions that a case has used.
 	Machines *catalogue.Machines
-	// Directory reads many districts at once, without waiting long for one that does not answer.
+	// Directory runs reads across many districts, without waiting long for a district that does not respond.
 	Directory *directory.Directory
-	// Districts says where the logs end, and has the metadata of registers.
+	// Districts reports the length of each district's log, and when the district last lost data, as in a restore.
 	Districts *directory.Districts
-	// ConfigLogs supplies the epochs of a district.
+	// ConfigLogs provides each district's configuration log, which records restores and other epochs.
 	ConfigLogs *directory.ConfigLogs
-	// Health is told of sessions that fail.
+	// Health receives the errors that stop a subscription from reading a log.
 	Health *health.Monitor
-	// Clock is the time by which parked cases are retried.
+	// Clock provides the time for scheduling retries.
 	Clock *clock.Clock
-	// Epochs says whether deliveries are paused, and ends the sessions after a rollback.
+	// Epochs reports whether a district's deliveries are paused. It also cancels deliveries if the database goes back
+	// to an earlier state.
 	Epochs *epoch.Tracker
-	// Leases gives each subscription in each district to one node at a time.
+	// Leases ensures that only one node at a time runs a subscription in a district.
 	Leases cursor.Leases
-	// Cases supplies the number of a [Journal]'s case.
+	// Cases looks up case numbers.
 	Cases *txn.Cases
-	// Wakeup makes the scheduler plan a round, after which the subscribers look for work.
+	// Wakeup wakes the scheduler's loop, which then tells the dispatcher to look for work.
 	Wakeup concurrent.Signal
 }
 
-// Dispatcher runs the subscriptions of one node. It is safe for concurrent use.
+// Dispatcher delivers journal entries to the subscriptions (event handlers, webhooks and notifications) of one node,
+// that is, one engine instance. It is safe for concurrent use.
 type Dispatcher struct {
 	store      store.Store
 	machines   *catalogue.Machines
@@ -62,19 +64,20 @@ type Dispatcher struct {
 
 	journals journalCache
 
-	// byDistrict has the subscriptions of all districts under "". It is replaced, never changed, so commits read it
-	// without a lock.
+	// byDistrict indexes the subscriptions by district. The key "" holds the subscriptions that read every district.
+	// The map is replaced rather than modified, so that commits can read it without a lock.
 	byDistrict atomic.Pointer[map[string][]*Subscription]
 	changing   sync.Mutex
 
 	startMu sync.RWMutex
-	start   func(*subscriber) // starts a subscriber's goroutine; nil unless the loop runs
+	start   func(*subscriber) // starts a subscriber's goroutine; nil unless Run is in progress
 
 	statesMu sync.Mutex
-	states   map[string]*District // by name
+	states   map[string]*District // by district name
 }
 
-// New returns a dispatcher without subscriptions. It starts nothing.
+// New returns a dispatcher with no subscriptions. Add subscriptions with [Dispatcher.Change], and start delivery with
+// [Dispatcher.Run].
 func New(config Config) *Dispatcher {
 	return &Dispatcher{
 		store:      config.Store,
@@ -92,10 +95,12 @@ func New(config Config) *Dispatcher {
 	}
 }
 
-// ClearJournals drops the cached journals.
+// ClearJournals empties the cache of recently delivered journals. It is needed when the database has gone back to an
+// earlier state.
 func (dp *Dispatcher) ClearJournals() { dp.journals.clear() }
 
-// subscriptionsOf returns the subscriptions that read a district's log.
+// subscriptionsOf returns the subscriptions that receive a district's entries, including those that cover all
+// districts. The caller must not modify the result.
 func (dp *Dispatcher) subscriptionsOf(district string) []*Subscription {
 	index := dp.byDistrict.Load()
 	if index == nil {
@@ -104,13 +109,13 @@ func (dp *Dispatcher) subscriptionsOf(district string) []*Subscription {
 
 	ofAll := (*index)[""]
 	ofDistrict := (*index)[district]
-	if ofDistrict == nil { // every commit comes here, so copy only if need be
+	if ofDistrict == nil { // avoid a copy, because this runs for every commit
 		return ofAll
 	}
 	return slices.Concat(ofAll, ofDistrict)
 }
 
-// All returns the node's subscriptions by name.
+// All returns the dispatcher's subscriptions in a new map, keyed by name.
 func (dp *Dispatcher) All() map[string]*Subscription {
 	all := map[string]*Subscription{}
 	index := dp.byDistrict.Load()
@@ -126,23 +131,25 @@ func (dp *Dispatcher) All() map[string]*Subscription {
 	return all
 }
 
-// Change lets a function change the node's subscriptions, which it gets by name.
+// Change adds, replaces or removes subscriptions. It calls the change function with a map of the current subscriptions,
+// keyed by name. The function edits that map, and the result becomes the new set of subscriptions. Concurrent calls to
+// Change run one at a time.
 func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
 	dp.changing.Lock()
 	defer dp.changing.Unlock()
 
 	all := dp.All()
 	change(all)
-	// The scan of webhooks calls Change again and again, mostly with no effect. That must not wake the scheduler.
+	// Do not wake the scheduler if nothing has changed, because the periodic scan for webhooks calls Change repeatedly.
 	if maps.Equal(all, dp.All()) {
 		return
 	}
 
-	// A fixed order of the subscriptions lets a scenario on a virtual clock run the same way every time.
+	// Sort by name, so that a run on a virtual clock is repeatable.
 	index := map[string][]*Subscription{}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		sub := all[name]
-		// A subscription whose Districts are nil reads them all, and subscriptionsOf looks for it under "".
+		// Nil Districts means all districts, which subscriptionsOf looks up under "".
 		if sub.Districts == nil {
 			index[""] = append(index[""], sub)
 		}
@@ -158,8 +165,9 @@ func (dp *Dispatcher) Change(change func(map[string]*Subscription)) {
 	dp.wakeup.Raise()
 }
 
-// Begin makes a new subscription of all districts skip what their logs hold so far. It does nothing if the store
-// knows the name. A district that is created later has no cursor, and is read from its beginning.
+// Begin initialises a subscription that covers all districts, so that it receives only the entries written from now on.
+// It does nothing if a subscription with this name was initialised before, so it can be called at every startup. A
+// district that is created later is read from the start of its log.
 func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
 	isKnown, err := kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name)
 	if err != nil {
@@ -169,15 +177,16 @@ func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
 		return nil
 	}
 
-	// Even one district that does not answer fails the call. Without a cursor, it would be read from its beginning.
+	// Fail if even one district does not respond. That district would get no cursor, and so would be read from the
+	// start.
 	ends, err := dp.districts.Logs(ctx)
 	if err != nil {
 		return err
 	}
 
-	// Another node may have begun the subscription meanwhile, at earlier ends. A log that was empty then still has no
-	// cursor, and SkipTo would skip entries that are owed to the subscription. If the name is still new, no node has
-	// guaranteed to deliver an entry before these ends.
+	// Check again, because another node may have initialised the subscription in the meantime. That node stores no
+	// cursor for a log that is still empty. If such a log has grown since, SkipTo would wrongly skip its new entries.
+	// If the name is still unknown, all the entries up to ends predate the subscription, and can be skipped.
 	isKnown, err = kv.Subscribed.Has(ctx, dp.store, kv.WholeStore, name)
 	if err != nil {
 		return err
@@ -192,17 +201,20 @@ func (dp *Dispatcher) Begin(ctx context.Context, name string) error {
 	return kv.Subscribed.PutBytes(ctx, dp.store, kv.WholeStore, name, []byte{1})
 }
 
-// Handled returns the position of a log up to which no node hands entries to a subscription again, parked
-// cases aside.
+// Handled returns the named subscription's saved position in a district's log. Entries up to that position are not
+// delivered again, except to retry a [Parked] case.
 func (dp *Dispatcher) Handled(ctx context.Context, name, district string) (int64, error) {
 	return dp.store.Cursor(ctx, district, subscriptionPrefix+name)
 }
 
-// SkipTo moves the cursors of a subscription to the ends of logs, unless they have been moved before.
+// SkipTo makes a new subscription skip the existing entries of some districts. Each element of ends gives a district's
+// name and the current end of its log, which SkipTo stores as the subscription's position. It leaves a district alone
+// if the subscription already has a position there.
 func (dp *Dispatcher) SkipTo(ctx context.Context, name string, ends []store.District) error {
 	var errs concurrent.Errors
 	concurrent.Each(len(ends), dp.clock.Parallelism(maxBusyDistricts), func(i int) {
-		// The cursor is not loaded, so it moves only if it is still at 0. A conflict is no error.
+		// The cursor is deliberately not loaded, so the compare-and-set succeeds only if the stored value is still 0.
+		// MoveTo ignores a conflict.
 		c := cursor.New(dp.store, ends[i].Name, subscriptionPrefix+name)
 		if err := c.MoveTo(ctx, ends[i].Log); err != nil {
 			errs.Add(err)
@@ -211,5 +223,6 @@ func (dp *Dispatcher) SkipTo(ctx context.Context, name string, ends []store.Dist
 	return errs.Join()
 }
 
-// IsCursor reports whether a cursor is the position of a subscription.
+// IsCursor reports whether name is the name of a stored cursor that holds a subscription's position in a district's
+// log.
 func IsCursor(name string) bool { return strings.HasPrefix(name, subscriptionPrefix) }

@@ -13,21 +13,21 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// District is the state of the subscriptions in one district. The scheduler keeps it up to date with
+// District holds the in-memory state of all subscriptions in one district. The scheduler keeps it up to date by calling
 // [District.Observe] and [District.Feed]. It is safe for concurrent use.
 type District struct {
 	dispatcher *Dispatcher
 	name       string
 
 	mu               sync.Mutex
-	logEnd           int64     // when the district was last looked at
-	configLogEnd     int64     // likewise
-	metadataPosition int64     // the position of the register up to which lastLoss is known
-	lastLoss         time.Time // the latest epoch that subscribers must announce, or zero
+	logEnd           int64     // the last known position of the district's log
+	configLogEnd     int64     // the last known position of its configuration log
+	metadataPosition int64     // the configuration log position at which lastLoss was read
+	lastLoss         time.Time // the time of the latest restore or other possible data loss, or zero
 	subscribers      map[*Subscription]*subscriber
 }
 
-// District returns the state of a district, and makes it on first use.
+// District returns the in-memory state of the subscriptions in the named district, creating it on first use.
 func (dp *Dispatcher) District(name string) *District {
 	dp.statesMu.Lock()
 	defer dp.statesMu.Unlock()
@@ -39,8 +39,9 @@ func (dp *Dispatcher) District(name string) *District {
 	return d
 }
 
-// ClearDistricts drops the state of all districts. What is told to a dropped one has no effect on its successor, so
-// positions that were read from a lost history cannot reach the new one.
+// ClearDistricts discards the subscriptions' in-memory state for all districts. It is needed when the database has gone
+// back to an earlier state, as after a restore. Updates to a discarded [District] do not affect its replacement, so log
+// positions from before the restore cannot leak into the new state.
 func (dp *Dispatcher) ClearDistricts() {
 	dp.statesMu.Lock()
 	defer dp.statesMu.Unlock()
@@ -53,7 +54,8 @@ func (dp *Dispatcher) allDistricts() []*District {
 	return slices.Collect(maps.Values(dp.states))
 }
 
-// Observe records where the district's log and register end.
+// Observe records the current lengths of the district's log and configuration log, so that the dispatcher can tell
+// which subscriptions have unread entries.
 func (d *District) Observe(ends store.District) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -61,7 +63,9 @@ func (d *District) Observe(ends store.District) {
 	d.configLogEnd = ends.ConfigLog
 }
 
-// extendTo is Observe, but never moves an end back.
+// extendTo records the lengths of the district's log and configuration log, so that the dispatcher can tell which
+// subscriptions have unread entries. Unlike [District.Observe], it only ever increases the known lengths, so an older
+// reading cannot replace a newer one.
 func (d *District) extendTo(ends store.District) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -69,7 +73,10 @@ func (d *District) extendTo(ends store.District) {
 	d.configLogEnd = max(d.configLogEnd, ends.ConfigLog)
 }
 
-// ends returns what was last observed, and whether the register has grown since its metadata was noted.
+// ends returns the last known lengths of the district's log and configuration log.
+//
+// The result hasGrown is true if the configuration log has grown since the last call to [District.noteMetadata]. The
+// new records may report a data loss, such as a restore, so the caller must check for that again.
 func (d *District) ends() (ends store.District, hasGrown bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -77,7 +84,8 @@ func (d *District) ends() (ends store.District, hasGrown bool) {
 	return ends, d.metadataPosition < d.configLogEnd
 }
 
-// Feed hands a commit of this node to the district's subscribers, so that they need not read it back.
+// Feed passes the entries that this node has just committed to the district's subscriptions, so that they need not read
+// those entries back from the store. It wakes each subscription that wants at least one of the entries.
 func (d *District) Feed(commit *txn.Committed) {
 	for _, sub := range d.dispatcher.subscriptionsOf(d.name) {
 		var wanted []store.Record
@@ -87,7 +95,7 @@ func (d *District) Feed(commit *txn.Committed) {
 			}
 		}
 
-		// A commit without wanted entries is recorded too, so that the reader can pass it without a session.
+		// Record the commit even if no entry is wanted, so that the reader can skip it without starting a session.
 		s := d.subscriber(sub)
 		s.reader.Progress.AddOwn(commit.First, commit.Last(), wanted)
 		s.observe(commit.Last())
@@ -97,7 +105,8 @@ func (d *District) Feed(commit *txn.Committed) {
 	}
 }
 
-// subscriber returns the district's reader for a subscription, and makes it on first use.
+// subscriber returns the subscriber that reads this district's log for the given subscription, creating it on first
+// use.
 func (d *District) subscriber(sub *Subscription) *subscriber {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -114,15 +123,17 @@ func (d *District) subscriber(sub *Subscription) *subscriber {
 	return s
 }
 
-// keepOnly drops the subscribers of all subscriptions but the given ones, which are by name.
+// keepOnly discards the district's state for subscriptions that have been removed or replaced. The subs map holds the
+// current subscriptions, keyed by name.
 func (d *District) keepOnly(subs map[string]*Subscription) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	maps.DeleteFunc(d.subscribers, func(s *Subscription, _ *subscriber) bool { return subs[s.Name] != s })
 }
 
-// noteMetadata records when the district last lost work. A district that has moved to another database announces
-// nothing here.
+// noteMetadata records the time of the district's latest possible data loss, such as a restore from backup, so that
+// subscriptions can be told of it. If the district has been relocated to another database, the time is cleared, because
+// this database no longer sends the district's events.
 func (d *District) noteMetadata(meta *configlog.Metadata) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -133,7 +144,8 @@ func (d *District) noteMetadata(meta *configlog.Metadata) {
 	}
 }
 
-// loss returns when the latest epoch began that may have lost work, as far as is known.
+// loss returns the time of the district's latest known restore or other possible data loss. It returns zero if there is
+// none to announce.
 func (d *District) loss() time.Time {
 	d.mu.Lock()
 	defer d.mu.Unlock()

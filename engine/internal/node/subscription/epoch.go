@@ -12,15 +12,21 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A subscription gets the epochs of a district as the entries of one more case, whose id is uuid.Nil. So an epoch
-// is parked and retried like an entry. Unlike a case, a parked epoch holds up the whole log, because a
-// receiver must drop what was lost before it gets what has taken its place.
+// An epoch is a break in a district's history, such as a restore from backup. If an epoch may have lost data, it is
+// announced to the subscriptions that have WantsEpochs set.
+//
+// Epochs are delivered as if they were the entries of one more case, whose id is uuid.Nil. An epoch can therefore be
+// parked and retried like an entry. Unlike a parked case, a parked epoch blocks the whole log, because a receiver must
+// discard the lost events before it gets the events that replace them.
 
-// epochCursorPrefix begins the name of the cursor that says up to which instant, in microseconds, a district's epochs
-// have been queued for a subscription. A backup does not keep it.
+// epochCursorPrefix begins the name of the stored cursor that tracks which of a district's epochs have been queued for
+// a subscription. The cursor's value is the time of the last such epoch, in Unix microseconds. Backups omit this
+// cursor.
 const epochCursorPrefix = "renewal-epoch:"
 
-// observeLoss records that an epoch which may have lost work began at an instant.
+// observeLoss records that the district may have lost data at the given time, as in a restore from backup, so that the
+// subscription's handler will be told. It does nothing if the time is zero, or if the subscription has not asked for
+// such notices.
 func (s *subscriber) observeLoss(at time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -29,22 +35,27 @@ func (s *subscriber) observeLoss(at time.Time) {
 	}
 }
 
-// noteEpochCursor records a value of the stored cursor of epochs.
+// noteEpochCursor records the stored value of the subscription's epoch cursor. That value is the time, in Unix
+// microseconds, of the last data loss (such as a restore) that has already been queued for the handler.
 func (s *subscriber) noteEpochCursor(value int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.lossQueued = max(s.lossQueued, value)
 }
 
-// hasNewEpoch reports whether an epoch is still to be queued.
+// hasNewEpoch reports whether the district has had a possible data loss, such as a restore from backup, that has not
+// yet been queued for the subscription's handler.
 func (s *subscriber) hasNewEpoch() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.lastLoss > s.lossQueued
 }
 
-// announceEpochs hands new epochs to the handler. It reports whether the log may be read, which is so unless an epoch
-// stays parked.
+// announceEpochs tells the subscription's handler about any new epochs that may have lost data. An epoch is a break in
+// the district's history, such as a restore from backup.
+//
+// It returns false if an announcement is still waiting for a retry. The caller must then deliver no more entries,
+// because the handler must learn of the loss first.
 func (s *session) announceEpochs(ctx context.Context) (announced bool, err error) {
 	if !s.sub.WantsEpochs {
 		return true, nil
@@ -64,18 +75,19 @@ func (s *session) announceEpochs(ctx context.Context) (announced bool, err error
 	return !isParked, nil
 }
 
-// tryParkedEpoch retries the parked epoch if it is due, waits for the result, and reports whether an epoch is still
-// parked.
+// tryParkedEpoch tries to deliver a pending notice of data loss (an epoch) to the subscription's handler, and waits for
+// the result. The row parameter describes the pending notice. No attempt is made before the notice's retry time. It
+// reports whether a notice is still pending afterwards.
 func (s *session) tryParkedEpoch(ctx context.Context, row Parked) (isParked bool, err error) {
 	now, err := s.dispatcher.clock.Trusted(ctx)
 	if err != nil {
 		return false, err
 	}
-	// A retry that stayed due would start one session after another while the epoch waits. If the epoch stays parked,
-	// [session.run] schedules it again.
+	// Clear the due retry, because otherwise sessions would start one after another while the epoch waits. If the epoch
+	// stays parked, [session.run] schedules the retry again.
 	s.clearDueRetry(now)
 
-	// The entries that are queued already come before the epoch.
+	// Entries that are already queued must be handled before the epoch.
 	s.handlers.Wait()
 	if s.isDue(row, now) {
 		s.enqueue(ctx, queueItem{isRetry: true}) // its Case is uuid.Nil, which stands for the epochs
@@ -84,15 +96,19 @@ func (s *session) tryParkedEpoch(ctx context.Context, row Parked) (isParked bool
 
 	_, isParked = s.parkedRow(uuid.Nil)
 	if !isParked {
-		s.retryBy(now) // the parked cases have waited for the epoch, and may be due
+		s.retryBy(now) // parked cases had to wait for the epoch, and may be due by now
 	}
 	return isParked, nil
 }
 
-// queueEpochs parks the first new epoch that may have lost work, unless one is parked already, and then moves the
-// cursor of epochs. Without that cursor, an epoch is new if the session began at or before its position in the log.
+// queueEpochs checks whether the district may have lost data, as in a restore from backup, and schedules a notice for
+// the subscription's handler. The configuration log records each such break in the district's history as an epoch.
+//
+// The notice for the first new loss is stored as a [Parked] delivery, to be tried at once. Delivering it also delivers
+// the notices of any later losses. queueEpochs then advances a stored cursor, so that the same losses are not queued
+// again.
 func (s *session) queueEpochs(ctx context.Context) error {
-	// Every round of a session comes here, so the cached register decides whether to ask the store.
+	// Check the cached configuration log first, because this runs in every round of a session.
 	state, err := s.dispatcher.configLogs.Get(ctx, s.district)
 	if err != nil {
 		return err
@@ -102,7 +118,7 @@ func (s *session) queueEpochs(ctx context.Context) error {
 		return nil
 	}
 
-	// The loss may be known from the district's metadata, and still be missing from the cached register.
+	// Refresh, because the loss may be known from the district's metadata but still be missing from the cache.
 	state, err = s.dispatcher.configLogs.Refresh(ctx, s.district)
 	if err != nil {
 		return err
@@ -112,24 +128,25 @@ func (s *session) queueEpochs(ctx context.Context) error {
 		return err
 	}
 
-	// The cursor is missing until the subscription has met its first loss, and after a restore. The position in the log
-	// then stands in for it, or the handler would be told of every loss in the district's past.
+	// The queued cursor holds the time of the last loss that was queued. It is zero if no loss has been queued yet, or
+	// if a restore has lost the cursor. Every past loss would then seem new, so count only those at or after s.began,
+	// the log position from which this session reads.
 	hasCursor := queued.Value() > 0
 	firstNew := slices.IndexFunc(state.Epochs(), func(e configlog.Epoch) bool {
 		isUnqueuedLoss := e.Cause.IsLoss() && e.At.UnixMicro() > queued.Value()
 		return isUnqueuedLoss && (hasCursor || e.Position >= s.began)
 	})
 
-	// There may be no new epoch after all, as when the losses are older than a new subscription. One parked epoch is
-	// enough, because its retry hands over the later losses too.
+	// There may be nothing to park, for example if the losses are older than the subscription. Notices of loss are
+	// parked under the case id uuid.Nil. One parked notice is enough, because its retry also delivers the later ones.
 	if _, isParked := s.parkedRow(uuid.Nil); firstNew >= 0 && !isParked {
 		if err := s.parkEpoch(ctx, int64(firstNew)+1); err != nil {
 			return err
 		}
 	}
 
-	// The cursor also passes the losses that were not parked, because they are old or follow the parked epoch. Otherwise
-	// hasNewEpoch would stay true, and sessions would be started for them again and again.
+	// Move the cursor past all losses, including those that were not parked. Otherwise hasNewEpoch would stay true, and
+	// would start sessions again and again.
 	lastLoss := state.LossBefore(configlog.EndOfLog).At.UnixMicro()
 	if err := queued.MoveTo(ctx, lastLoss); err != nil {
 		return err
@@ -138,7 +155,9 @@ func (s *session) queueEpochs(ctx context.Context) error {
 	return nil
 }
 
-// parkEpoch parks the epoch with a number, counted from 1, so that it is due at once.
+// parkEpoch schedules a notice that tells the handler about a break in the district's history (an epoch), such as a
+// restore. The notice is stored like a failed delivery, with the current time as its retry time. The seq parameter is
+// the epoch's number in the district, counting from 1.
 func (s *session) parkEpoch(ctx context.Context, seq int64) error {
 	now, err := s.dispatcher.clock.Trusted(ctx)
 	if err != nil {
@@ -147,8 +166,12 @@ func (s *session) parkEpoch(ctx context.Context, seq int64) error {
 	return s.putParked(ctx, Parked{Subscription: s.sub.Name, District: s.district, Seq: seq, Since: now, Next: now})
 }
 
-// retryEpochs hands over the parked epoch and all later ones that may have lost work, and then unparks the epoch. It
-// stops early at an error, or if an attempt parks one of them.
+// retryEpochs delivers the pending notices of possible data loss to the subscription's handler. Each notice describes
+// an epoch, which is a break in the district's history such as a restore.
+//
+// The row parameter is the stored record of the pending notices, and row.Seq is the number of the first epoch to
+// announce. If all notices are delivered, retryEpochs deletes that record. If the handler fails, the failed notice is
+// stored for another retry, and retryEpochs returns nil.
 func (s *session) retryEpochs(ctx context.Context, row Parked) error {
 	state, err := s.dispatcher.configLogs.Refresh(ctx, s.district)
 	if err != nil {
@@ -157,7 +180,7 @@ func (s *session) retryEpochs(ctx context.Context, row Parked) error {
 
 	for i, e := range state.Epochs() {
 		seq := int64(i) + 1
-		// The epochs before the parked one are dealt with. One that has lost nothing leaves a receiver nothing to drop.
+		// Skip the epochs that were already delivered, and those that lost no data.
 		if seq < row.Seq || !e.Cause.IsLoss() {
 			continue
 		}

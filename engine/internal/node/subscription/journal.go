@@ -16,23 +16,29 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// journalGeneration is how many entries a generation of a journalCache holds. At about 1.5 KB an entry, and
-// as much again for its history, the two generations take at most 25 MB.
+// journalGeneration is the number of entries in one generation of a journalCache. An entry takes about 1.5 KB, and as
+// much again in the cached history, so the two generations take about 25 MB.
 const journalGeneration = 4096
 
-// Journal is the beginning of a case's journal. Its entries are shared, and must not be changed.
+// Journal holds a case's journal from its first entry up to the entry that is being delivered to a handler. The entries
+// are shared with a cache, and must not be modified.
 type Journal struct {
 	Entries []journal.Entry
-	// Versions are those to which the entries pin the case, in order. There is at least one.
+	// Versions lists the procedure versions that the case has used in these entries, oldest first. There is at least
+	// one.
 	Versions []*procedure.Machine
 	Number   string
 
-	// kept is the history that was built last from the beginning of the same journal, unless it is in use.
+	// kept caches the history that [Journal.WithHistory] last built for this case. It holds nil while that history is
+	// in use.
 	kept *atomic.Pointer[history.History]
 }
 
-// WithHistory calls use with the history of the journal until its last entry. use must neither change nor keep
-// it, because the next entry of the case continues it. Its errors are those of history.Of and of use.
+// WithHistory replays the journal to build the case's history, and passes that history to the given callback. The state
+// parameter is the district's configuration log. WithHistory returns any error from the replay or from the callback.
+//
+// The callback must not modify or retain the history, because the history is cached and extended for the case's next
+// entry.
 func (j Journal) WithHistory(state *configlog.State, use func(*history.History) error) error {
 	h, err := j.takeHistory(state)
 	if err != nil {
@@ -46,8 +52,11 @@ func (j Journal) WithHistory(state *configlog.State, use func(*history.History) 
 	return err
 }
 
-// takeHistory returns the history of the journal until its last entry, for the caller's use alone. It continues the
-// kept history if that has the same register and versions, and is not longer than the journal.
+// takeHistory returns the case's history, computed by replaying the journal up to its last entry. It reuses the cached
+// history if it can, and then replays only the newer entries. That is not possible if the district's configuration or
+// the case's procedure version has changed.
+//
+// The history is removed from the cache, so the caller has exclusive use of it.
 func (j Journal) takeHistory(state *configlog.State) (*history.History, error) {
 	until := j.Entries[len(j.Entries)-1].At
 
@@ -66,9 +75,11 @@ func (j Journal) takeHistory(state *configlog.State) (*history.History, error) {
 	return history.Of(state, current, j.Entries, until, former...)
 }
 
-// JournalUpTo returns the journal of a delivery's case, which ends with the delivered entry. In a context from
-// [directory.WithConfigLogCache], it also spares [directory.Registers.Recent] a read if the cached register has all
-// that the entry rests on.
+// JournalUpTo returns a case's journal up to and including the entry that is being delivered. Handlers need it to
+// describe the case as it was just after that entry. Recently delivered journals are cached.
+//
+// It also notes in ctx whether the district's cached configuration is recent enough for this entry. That can save the
+// handler a read from the store; see [directory.ConfigLogs.NoteCurrent].
 func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, error) {
 	last, err := record.DecodeEntry(d.Record)
 	if err != nil {
@@ -85,9 +96,9 @@ func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, err
 		}
 		dp.journals.put(key, journal)
 	}
-	journal.Entries = slices.Clip(journal.Entries) // an append by the caller must not write into the cache
+	journal.Entries = slices.Clip(journal.Entries) // so that an append by the caller cannot write into the cache
 
-	// An opening or a migration pins the case to a procedure version. Other entries pin none.
+	// Only an opening or a migration sets the case's procedure version.
 	for i := range journal.Entries {
 		entry := &journal.Entries[i]
 		if entry.Pins() == "" {
@@ -102,11 +113,11 @@ func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, err
 	return journal, nil
 }
 
-// readJournalUpTo reads the entries before last and the number of their case, and returns them with last. It does not
-// set Versions.
+// readJournalUpTo builds a case's [Journal] from the store when it is not cached. The caller supplies the last entry,
+// and readJournalUpTo reads the earlier entries and the case number. It does not set the Versions field.
 func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *journal.Entry) (Journal, error) {
 	var entries []journal.Entry
-	if last.Seq > 1 { // nothing precedes an opening, which spares the read
+	if last.Seq > 1 { // the first entry has nothing before it to read
 		_, err := txn.WalkJournal(ctx, dp.store, key, last.Seq-1, func(e *journal.Entry) error {
 			entries = append(entries, *e)
 			return nil
@@ -117,7 +128,8 @@ func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *
 	}
 
 	entries = append(entries, *last)
-	// The journal is not folded here, so a lost opening would go unnoticed. Callers need the version that it pins.
+	// Check that the journal begins with the entry that opened the case, because callers need the procedure version
+	// from that entry. The journal is not replayed here, so nothing else would notice that the entry was lost.
 	if entries[0].Opening == nil {
 		why := i18n.T("the journal lacks the entry that opened the case")
 		return Journal{}, &store.CorruptError{District: key.District, Case: key.Case, Why: why}
@@ -130,17 +142,20 @@ func (dp *Dispatcher) readJournalUpTo(ctx context.Context, key store.Key, last *
 	return Journal{Entries: entries, Number: number.String(), kept: new(atomic.Pointer[history.History])}, nil
 }
 
-// journalCache keeps the journals that were delivered last, so that neither the next entry of a case nor
-// another subscription has to read them again. It has two generations: when young is full it becomes old, and the
-// former old one is dropped.
+// journalCache caches the journals of the cases whose entries were recently delivered to subscriptions. Delivering a
+// case's next entry, or the same entry to another subscription, then needs no read from the store.
+//
+// To limit its size, the cache has two generations. When young is full, it replaces old, and a new young map is
+// started.
 type journalCache struct {
 	mu         sync.Mutex
 	young, old map[store.Key]Journal
-	size       int // the entries of young
+	size       int // the number of journal entries in young
 }
 
-// extend returns the cached journal of a case up to the entry last, which it appends if that is the next one. It
-// reports false if the caller must read the journal from the store.
+// extend returns a case's cached journal up to and including the given entry. If that entry directly follows the cached
+// entries, extend adds it to the cache. It returns false if the cache cannot supply the journal, and the caller must
+// then read the store.
 func (c *journalCache) extend(key store.Key, last *journal.Entry) (Journal, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -150,8 +165,8 @@ func (c *journalCache) extend(key store.Key, last *journal.Entry) (Journal, bool
 		journal, ok = c.old[key]
 	}
 	cached := int64(len(journal.Entries))
-	// The cache may lack entries before last, as when the subscription does not want them. Entries are counted from 1,
-	// so a lower Seq is tested for only to guard the index below.
+	// Earlier entries may be missing, for example if the subscription skipped them. Seq starts at 1, so the check for a
+	// lower value only protects the index below.
 	if !ok || last.Seq < 1 || cached < last.Seq-1 {
 		return Journal{}, false
 	}
@@ -162,8 +177,8 @@ func (c *journalCache) extend(key store.Key, last *journal.Entry) (Journal, bool
 		return journal, true
 	}
 
-	// The cache has this seq already, as in a retry or when another subscription is ahead. If the cached entry has
-	// another time, it is from a history that a restore has lost.
+	// This sequence number is already cached, as in a retry or when another subscription is ahead. If the cached entry
+	// has a different time, it is an entry that was lost in a restore.
 	if !journal.Entries[last.Seq-1].At.Equal(last.At) {
 		return Journal{}, false
 	}

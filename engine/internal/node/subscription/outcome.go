@@ -14,17 +14,18 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// maxErrorText is how many bytes of a handler's error are kept.
+// maxErrorText is the maximum length, in bytes, of a handler's stored error message.
 const maxErrorText = 300
 
-// Reason is the stored text of a delivery's error.
+// Reason is the error message of a failed delivery, in the form in which it is stored.
 type Reason struct {
-	// Error is the text in English. ErrorVI is the same in Vietnamese, if the error has such a text.
+	// Error is the message in English. ErrorVI is the Vietnamese translation, or empty if there is none.
 	Error   string
 	ErrorVI string `json:",omitempty"`
 }
 
-// ReasonOf returns the text of an error, cut to 300 bytes. It returns the zero Reason for nil.
+// ReasonOf converts the error of a failed delivery to a [Reason] for storage. It truncates the message to 300 bytes,
+// and includes the Vietnamese translation if the error has one. It returns the zero Reason for a nil error.
 func ReasonOf(err error) Reason {
 	if err == nil {
 		return Reason{}
@@ -32,14 +33,15 @@ func ReasonOf(err error) Reason {
 	cut := func(text string) string { return strings.ToValidUTF8(text[:min(len(text), maxErrorText)], "") }
 	reason := Reason{Error: cut(err.Error())}
 
-	// A wrapper may have added words, which the translation would lack.
+	// Use the translation only if it covers the whole message, because a wrapping error may have added words.
 	if translated, ok := errors.AsType[i18n.Error](err); ok && translated.Error() == err.Error() {
 		reason.ErrorVI = cut(translated.Text().VI)
 	}
 	return reason
 }
 
-// Text returns the reason in both languages.
+// Text returns the error message in English and Vietnamese. If there is no translation, the English message is used for
+// both.
 func (r Reason) Text() i18n.Text {
 	if r.ErrorVI == "" {
 		return i18n.Verbatim(r.Error)
@@ -47,55 +49,60 @@ func (r Reason) Text() i18n.Text {
 	return i18n.Text{VI: r.ErrorVI, EN: r.Error}
 }
 
-// PostponedError is the error of a [Subscription]'s handler that cannot deliver before a certain time. The case is
-// parked until then.
+// PostponedError is returned by a [Subscription]'s handler to say that an entry cannot be delivered before the time
+// Until. The case's entries are then set aside for a later retry; see [Parked].
 type PostponedError struct {
 	Until time.Time
-	// Reason says why the destination is paused. It is zero if nothing has failed, and the message is just not due yet.
+	// Reason says why the destination, such as a mail server, is unavailable. It is zero if nothing has failed and the
+	// message is simply not due yet.
 	Reason Reason
-	// Err is the failure of this attempt. It is nil if no attempt was made.
+	// Err is the error from this attempt, or nil if the handler did not try to deliver.
 	Err error
 }
 
 // Error returns the reason in English.
 func (e *PostponedError) Error() string { return e.Reason.Error }
 
-// Unwrap returns the failure of the attempt, or nil.
+// Unwrap returns e.Err.
 func (e *PostponedError) Unwrap() error { return e.Err }
 
-// WasTried reports whether the result of a handler stands for an attempt, whether or not that succeeded.
+// WasTried reports whether a handler actually tried to deliver, given the error that the handler returned. It is false
+// only for a [PostponedError] whose Err is nil.
 func WasTried(err error) bool {
 	postponed, ok := errors.AsType[*PostponedError](err)
 	return !ok || postponed.Err != nil
 }
 
-// ErrRejected is in the chain of a handler's error if the entry becomes a [DeadLetter].
+// ErrRejected marks a permanent failure. If a handler's error wraps ErrRejected, the entry is recorded as a
+// [DeadLetter] and is not retried.
 var ErrRejected = errors.New("rejected")
 
-// DeadLetter says that a destination has rejected messages about a case, or to an officer, for good. The table
-// kv.DeadLetter holds it. It holds up no later message.
+// DeadLetter records that a destination, such as a webhook or a mail server, has permanently rejected a message. The
+// message is either about a case or addressed to an officer. A dead letter does not block later messages. Dead letters
+// are stored in the table [kv.DeadLetter].
 type DeadLetter struct {
 	District string `json:"-"`
-	// Subscription and Case identify the dead letter, unless it has an Officer instead.
+	// Subscription and Case identify a dead letter about a case. For a message to an officer, Officer is set instead.
 	Subscription string    `json:",omitempty"`
 	Case         uuid.UUID `json:",omitzero"`
 	Officer      string    `json:",omitempty"`
 
-	// Seq is the earliest entry that was rejected, as in [Parked].
+	// Seq is the sequence number of the case's earliest rejected entry.
 	Seq int64 `json:",omitempty"`
-	// Number is the number of the case whose applicant was not reached.
+	// Number is the case number, if the message was for the case's applicant.
 	Number string `json:",omitempty"`
-	// Address is where an officer was not reached.
+	// Address is the address that was rejected, if the message was for an officer.
 	Address string `json:",omitempty"`
 	Since   time.Time
 	Reason
 }
 
-// DeadLetterAge is how long a dead letter raises an alert, and how long a case shows a rejected event. A receiver may
-// mean its rejection, and nobody could then end the alert.
+// DeadLetterAge is how long a [DeadLetter] raises an alert and is shown on its case. The time is limited because a
+// receiver may reject a message on purpose, and the alert would then never end.
 const DeadLetterAge = 7 * 24 * time.Hour
 
-// Name returns the name of the dead letter's item.
+// Name returns the key under which the dead letter (the record of a permanently rejected message) is stored in the
+// table [kv.DeadLetter].
 func (d *DeadLetter) Name() string {
 	if d.Officer != "" {
 		return d.Officer
@@ -103,7 +110,8 @@ func (d *DeadLetter) Name() string {
 	return d.Subscription + " " + d.Case.String()
 }
 
-// DecodeDeadLetters returns the dead letters that items of kv.DeadLetter hold.
+// DecodeDeadLetters decodes items that were read from the table [kv.DeadLetter], which records permanently rejected
+// messages.
 func DecodeDeadLetters(items []store.Item) (all []DeadLetter, err error) {
 	for _, item := range items {
 		letter, err := kv.Decode[DeadLetter](item)
@@ -116,7 +124,9 @@ func DecodeDeadLetters(items []store.Item) (all []DeadLetter, err error) {
 	return all, nil
 }
 
-// putDeadLetter stores the dead letter of a rejected entry, unless the case has one that begins no later.
+// putDeadLetter records that the subscription's receiver has permanently rejected a journal entry. The failure
+// parameter is the handler's error. A subscription keeps only one such record for each case, which describes the
+// earliest rejected entry.
 func (s *session) putDeadLetter(ctx context.Context, rec store.Record, failure error) error {
 	now, err := s.dispatcher.clock.Trusted(ctx)
 	if err != nil {
@@ -137,7 +147,9 @@ func (s *session) putDeadLetter(ctx context.Context, rec store.Record, failure e
 	return kv.Write(ctx, s.dispatcher.store, s.district, letterItem, rejecterItem)
 }
 
-// DropDeadLetter deletes a dead letter. It writes nothing if there is none.
+// DropDeadLetter deletes the stored record of a permanently rejected message, for example after a later message has got
+// through. Only the fields that [DeadLetter.Name] uses need to be set in letter. If there is no such record, nothing is
+// written.
 func DropDeadLetter(ctx context.Context, s store.Store, district string, letter DeadLetter) error {
 	found, err := kv.DeadLetter.Has(ctx, s, district, letter.Name())
 	if err != nil {
@@ -149,9 +161,12 @@ func DropDeadLetter(ctx context.Context, s store.Store, district string, letter 
 	return kv.DeadLetter.Delete(ctx, s, district, letter.Name())
 }
 
-// Requeue returns an item that parks a case without a failure, so that a subscription handles its entries again from
-// seq on. Anybody may write it, because no session has an item of that name. now is the node's time.
-// [Dispatcher.RequestRetry] makes a running session notice the item.
+// Requeue returns a key-value item that makes a subscription handle a case's entries again, starting at sequence number
+// seq. The now parameter is the engine's current time. The caller must write the item to the store, and then call
+// [Dispatcher.RequestRetry] so that a running subscription notices it.
+//
+// The caller need not hold the subscription's lease, because the item has a unique name and so cannot overwrite other
+// retry records.
 func Requeue(subscription string, id uuid.UUID, seq int64, now time.Time) store.Item {
 	return kv.Parked.JSON(parkedName(subscription, id, record.RandomID()), Parked{Seq: seq, Since: now, Next: now})
 }

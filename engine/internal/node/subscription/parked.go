@@ -19,16 +19,20 @@ import (
 )
 
 const (
-	// A parked case waits firstBackOff, and twice as long after each further failure, up to maxBackOff.
+	// A failed delivery is retried after firstBackOff. The delay doubles with each further failure, up to maxBackOff.
 	firstBackOff = 5 * time.Second
 	maxBackOff   = time.Hour
 )
 
-// Parked is a case whose entry Seq a subscription has failed to handle, or has postponed. The item is stored before
-// the cursor passes the entry. The case's later entries wait, and a retry reads them from its journal.
+// Parked describes a case whose deliveries to a subscription are on hold, because the handler failed on entry Seq or
+// postponed it. Other cases continue. A retry reads entry Seq and all later entries from the case's journal.
 //
-// The store may carry out a write long after its session has lost the lease. So a session passes entries
-// only under an item of its own, which no earlier session can replace or erase.
+// A Parked value is stored as a key-value item before the subscription's saved position in the log moves past the
+// entry.
+//
+// Deliveries run in sessions, each under a lease. A write from an earlier session can reach the store late, and
+// overwrite or delete an item. Each session therefore stores the Parked value under a key of its own before it skips
+// any of the case's entries.
 type Parked struct {
 	Subscription string    `json:"-"`
 	District     string    `json:"-"`
@@ -36,32 +40,37 @@ type Parked struct {
 
 	Seq      int64
 	Attempts int
-	// Since is when the entry first failed, and Next when it is tried again, by the node's clock.
+	// Since is when the entry first failed, and Next is when it will be retried. Both use the engine's clock.
 	Since, Next time.Time
-	// Reason is the last failure. It is zero if the case only waits for its time.
+	// Reason is the last error. It is zero if the delivery was only postponed.
 	Reason
-	// Request is the latest request to retry that the last attempt knew.
+	// Request is the id of the latest [Dispatcher.RequestRetry] call that was known at the last attempt.
 	Request string `json:",omitempty"`
 
-	items    []string // the names of its items in the store; several after a late write
-	isQueued bool     // the session has selected it for a retry
+	items    []string // the names of the stored items; a delayed write can leave several
+	isQueued bool     // the session has selected the case for a retry
 }
 
-// HasFailed reports whether the case waits because of a failure, its own or that of its destination.
+// HasFailed reports whether the case is parked because a delivery failed or its destination is unavailable. It is false
+// if the message is simply not due yet.
 func (p *Parked) HasFailed() bool { return p.Error != "" || p.Attempts > 0 }
 
-// parkedName returns the name of the item that a session, or another writer, keeps about a case.
+// parkedName returns the key under which a [Parked] case is stored. The writer parameter is a unique id, usually that
+// of a session, so that different writers never overwrite each other's items.
 func parkedName(subscription string, id uuid.UUID, writer string) string {
 	return subscription + " " + id.String() + " " + writer
 }
 
-// DecodeParked returns the parked cases that sorted items of [kv.Parked] hold. Of several items about a case, the
-// one with the earliest entry counts. If a retry was requested after the last attempt, Next is Since.
+// DecodeParked decodes items from the table [kv.Parked], and returns the cases whose deliveries are waiting for a
+// retry. The items must be sorted as the store returns them.
+//
+// If a subscription has several items for one case, the result describes the earliest undelivered entry. If
+// [Dispatcher.RequestRetry] was called after a case's last attempt, the case is returned as due for a retry now.
 func DecodeParked(items []store.Item) (all []Parked, err error) {
 	type key struct{ district, subscription string }
 	requests := map[key]string{}
 	for _, item := range items {
-		// An item under the bare name of a subscription is a request to retry. For the others, see parkedName.
+		// An item that is named only after a subscription is a retry request. Other names come from parkedName.
 		subscription, rest, _ := strings.Cut(item.Name, " ")
 		if rest == "" {
 			requests[key{item.District, subscription}] = string(item.Value)
@@ -78,8 +87,8 @@ func DecodeParked(items []store.Item) (all []Parked, err error) {
 
 	for i := range all {
 		row := &all[i]
-		// Each attempt notes the latest request that it knew, so a different one has come later. Since lies in the
-		// past, which makes the case due.
+		// Each attempt stores the id of the latest retry request, so a different id means that a retry has been
+		// requested since. Make the case due by setting Next to a time in the past.
 		if row.Request != requests[key{row.District, row.Subscription}] {
 			row.Next = row.Since
 		}
@@ -87,7 +96,8 @@ func DecodeParked(items []store.Item) (all []Parked, err error) {
 	return all, nil
 }
 
-// decodeParkedItem decodes one item about a parked case. subscription and caseID are parts of the item's name.
+// decodeParkedItem decodes a stored item that describes a case whose delivery is waiting for a retry. The subscription
+// name and the case id are not in the item's value, so the caller takes them from the item's name.
 func decodeParkedItem(item store.Item, subscription, caseID string) (Parked, error) {
 	id, err := uuid.Parse(caseID)
 	if err != nil {
@@ -100,8 +110,12 @@ func decodeParkedItem(item store.Item, subscription, caseID string) (Parked, err
 	return row, nil
 }
 
-// appendOrMergeParked appends row to a sorted list, or merges it with the last element if that is about the same case.
-// The merged row is the one with the earlier entry, and has the item names of both.
+// appendOrMergeParked adds row to a sorted list of the cases that are waiting for a delivery retry, and returns the
+// updated list.
+//
+// The store can hold several items for the same subscription and case, but the list needs only one element for them. So
+// if the last element is for the same district, subscription and case as row, the two are merged. The lower Seq wins,
+// so that the retry misses no entry. The names of all the items are kept, so that they can be deleted later.
 func appendOrMergeParked(all []Parked, row Parked) []Parked {
 	if len(all) == 0 {
 		return append(all, row)
@@ -120,7 +134,9 @@ func appendOrMergeParked(all []Parked, row Parked) []Parked {
 	return all
 }
 
-// deletions returns the writes that delete the items of a parked case, except the item with the given name.
+// deletions returns the store writes that delete a case's saved retry state. The state may be saved in several
+// key-value items, because each delivery session uses its own key. The except parameter names one item to keep. If it
+// is empty, all the items are deleted.
 func (p *Parked) deletions(except string) (all []store.Item) {
 	for _, name := range p.items {
 		if name != except {
@@ -130,13 +146,17 @@ func (p *Parked) deletions(except string) (all []store.Item) {
 	return all
 }
 
-// RequestRetry makes the parked cases of a subscription in a district due. It leaves their items alone,
-// because only the holder of the lease may write them.
+// RequestRetry asks a subscription to retry all its failed deliveries in a district now, instead of at their scheduled
+// times.
+//
+// Only the node with the subscription's lease may change the stored [Parked] records. So RequestRetry stores a new
+// random request id instead. When that node sees the new id, it treats all the parked cases as due.
 func (dp *Dispatcher) RequestRetry(ctx context.Context, district, subscription string) error {
 	return kv.Parked.PutBytes(ctx, dp.store, district, subscription, []byte(record.RandomID()))
 }
 
-// Purge erases the parked cases and dead letters of a subscription that has ended in a district.
+// Purge deletes the records of a subscription's failed deliveries in a district, both those waiting for a retry and
+// those rejected permanently. Call it when the subscription is removed, for example when a webhook is deleted.
 func (dp *Dispatcher) Purge(ctx context.Context, district, subscription string) error {
 	var deletions []store.Item
 	for _, table := range []kv.Table{kv.Parked, kv.DeadLetter, kv.Rejecter} {
@@ -153,7 +173,9 @@ func (dp *Dispatcher) Purge(ctx context.Context, district, subscription string) 
 	return kv.Write(ctx, dp.store, district, deletions...)
 }
 
-// NoteParked tells the node's subscribers of cases that any node has parked.
+// NoteParked schedules retries for failed or postponed deliveries that the caller has read from the store. This lets a
+// node retry deliveries that were left by another node, or before a restart. Deliveries for subscriptions that this
+// node does not have are ignored.
 func (dp *Dispatcher) NoteParked(all []Parked) {
 	subs := dp.All()
 	for _, row := range all {
@@ -166,7 +188,9 @@ func (dp *Dispatcher) NoteParked(all []Parked) {
 	}
 }
 
-// loadParked reads the parked cases of the session's subscription, and the latest request to retry them.
+// loadParked reads from the store which cases are waiting for a delivery retry, and schedules those retries. It fills
+// s.parked with the cases of this session's subscription and district. It also sets s.request to the id of the latest
+// [Dispatcher.RequestRetry] call.
 func (s *session) loadParked(ctx context.Context) error {
 	items, err := kv.Parked.Items(ctx, s.dispatcher.store, s.district)
 	if err != nil {
@@ -185,7 +209,7 @@ func (s *session) loadParked(ctx context.Context) error {
 		}
 	}
 
-	// The request to retry is the item under the bare name of the subscription; see [Dispatcher.RequestRetry].
+	// A retry request is stored under the subscription's name alone.
 	for _, item := range items {
 		if item.Name == s.sub.Name {
 			s.request = string(item.Value)
@@ -194,8 +218,8 @@ func (s *session) loadParked(ctx context.Context) error {
 	return nil
 }
 
-// enqueueRetries queues some of the parked cases that are due, so that new entries need not wait for
-// all of them. It reports whether more may be due.
+// enqueueRetries queues the next batch of failed deliveries that are due for a retry. A batch has at most maxHandlers
+// cases, so that new entries need not wait behind a long list of retries. The result is true if more due cases remain.
 func (s *session) enqueueRetries(ctx context.Context) (more bool, err error) {
 	if len(s.due) == 0 {
 		if err := s.findDue(ctx); err != nil {
@@ -211,16 +235,18 @@ func (s *session) enqueueRetries(ctx context.Context) (more bool, err error) {
 	return len(s.due) > 0, nil
 }
 
-// errRetryRequested ends a session, so that the next one reads the cases that came with the request. See [Requeue].
+// errRetryRequested ends a session when [Dispatcher.RequestRetry] has been called since the session began. The next
+// session then reloads the parked cases, including any that [Requeue] has added.
 var errRetryRequested = errors.New("a retry was requested")
 
-// isDue reports whether a parked case is to be tried now: its time has come, or a retry was requested since its last
-// attempt.
+// isDue reports whether a parked case should be retried now. That is so if its retry time has come, or if
+// [Dispatcher.RequestRetry] was called after its last attempt.
 func (s *session) isDue(row Parked, now time.Time) bool {
 	return !row.Next.After(now) || row.Request != s.request
 }
 
-// parkedRow returns how a case is parked, and whether it is.
+// parkedRow returns the retry state of a case whose deliveries are on hold after a failure or a postponement. It
+// returns false if the case is not on hold.
 func (s *session) parkedRow(id uuid.UUID) (Parked, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -228,8 +254,11 @@ func (s *session) parkedRow(id uuid.UUID) (Parked, bool) {
 	return row, isParked
 }
 
-// findDue fills s.due with the parked cases that are to be tried now, provided that a scheduled retry has come due. If
-// it then finds that a retry was requested after the session began, it returns errRetryRequested instead.
+// findDue adds to s.due the cases whose failed or postponed deliveries should be retried now. It does nothing until the
+// earliest scheduled retry time has come.
+//
+// If [Dispatcher.RequestRetry] was called after this session began, findDue returns errRetryRequested instead. That
+// ends the session, so that the next session reloads the list of waiting cases.
 func (s *session) findDue(ctx context.Context) error {
 	now, err := s.dispatcher.clock.Trusted(ctx)
 	if err != nil {
@@ -239,7 +268,8 @@ func (s *session) findDue(ctx context.Context) error {
 		return nil
 	}
 
-	// Both of these errors end the session. retryBy makes the cleared retry due again, so that another session follows.
+	// clearDueRetry has cleared the retry time. Both errors below end the session, so set that time again to make
+	// another session start.
 	request, err := kv.Parked.Bytes(ctx, s.dispatcher.store, s.district, s.sub.Name)
 	if err != nil {
 		s.retryBy(now)
@@ -254,14 +284,15 @@ func (s *session) findDue(ctx context.Context) error {
 	return nil
 }
 
-// selectDue adds the parked cases that are due to s.due, unless they are queued already, and schedules the others.
+// selectDue goes through the cases whose deliveries are waiting for a retry. It appends the cases that are due now to
+// s.due, and marks them as queued. For the other cases, it schedules a later check.
 func (s *session) selectDue(now time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
 	var due []Parked
 	for _, row := range s.parked {
-		if row.isQueued { // an earlier call has selected it, and that retry has not finished
+		if row.isQueued { // selected by an earlier call, and that retry has not finished
 			continue
 		}
 		if s.isDue(row, now) {
@@ -271,13 +302,14 @@ func (s *session) selectDue(now time.Time) {
 		}
 	}
 
-	// While a destination is down, its cases are postponed to the end of the same pause, and so fall due together. Fewer
-	// attempts go first then, so that the case whose failure caused the pause is not always the one that tests it.
+	// While a destination, such as a webhook, is down, all its cases are postponed to the same time. Break the tie by
+	// fewest attempts. Otherwise one case that always fails could be tried first every time, and pause the destination
+	// again.
 	slices.SortFunc(due, func(a, b Parked) int {
 		return cmp.Or(a.Next.Compare(b.Next), cmp.Compare(a.Attempts, b.Attempts), record.CompareIDs(a.Case, b.Case))
 	})
-	// enqueueRetries takes maxHandlers cases at a time, and the session may end before it comes to the rest. Keeping
-	// the retry due for them is only a safeguard, because [session.run] ends by scheduling the parked cases again.
+	// enqueueRetries takes maxHandlers cases at a time, and the session may end before it reaches the rest, so keep the
+	// retry due. This is only a safeguard, because [session.run] also reschedules the parked cases when it ends.
 	if len(due) > maxHandlers {
 		s.retryBy(now)
 	}
@@ -289,24 +321,28 @@ func (s *session) selectDue(now time.Time) {
 	}
 }
 
-// retry handles the entries of a parked case to the end of its journal, and then erases its items, unless the case is
-// parked again on the way. It must not stop where this session has read the log, because an earlier one may have passed
-// more under those items.
+// retry resumes delivery for a case that was put on hold (parked) after a failure or a postponement. The row parameter
+// is the case's retry state. retry passes the case's entries to the handler, from row.Seq to the end of the journal,
+// and then takes the case off hold. If the handler fails again, the case is parked at the failing entry, and retry
+// returns nil.
+//
+// Delivery must go on to the end of the journal, even past this session's position in the district's log. An earlier
+// session may have read further in the log, and skipped the case's entries there because the case was parked.
 func (s *session) retry(ctx context.Context, row Parked) error {
-	if row.Case == uuid.Nil { // epochs are parked as the entries of a case with this id
+	if row.Case == uuid.Nil { // the nil id stands for pending notices of data loss; see epoch.go
 		return s.retryEpochs(ctx, row)
 	}
 
 	var position int64
 	for rec, err := range s.dispatcher.store.Journal(ctx, s.district, row.Case, row.Seq-1) {
-		if errors.Is(err, store.ErrCorrupt) { // one damaged journal must not end the session of all cases
+		if errors.Is(err, store.ErrCorrupt) { // one damaged journal must not stop delivery for the other cases
 			return s.park(ctx, row, err)
 		}
 		if err != nil {
 			return err
 		}
 
-		// This session may meet the same entries in the log later. The position tells it to pass over them.
+		// Remember the position, so that the session skips these entries if it meets them in the log later.
 		position = rec.Position
 		if !s.sub.wantsRecord(rec) {
 			continue
@@ -322,7 +358,9 @@ func (s *session) retry(ctx context.Context, row Parked) error {
 	return s.unpark(ctx, row, position)
 }
 
-// unpark erases the items of a case that has been handled up to a position of the log.
+// unpark ends the hold on a case's deliveries after a successful retry, and deletes the stored record of that hold. The
+// position parameter is the log position of the last entry that the retry read. The session will skip the case's
+// entries up to that position, so that they are not delivered twice.
 func (s *session) unpark(ctx context.Context, row Parked, position int64) error {
 	if err := kv.Write(ctx, s.dispatcher.store, s.district, row.deletions("")...); err != nil {
 		return err
@@ -336,12 +374,15 @@ func (s *session) unpark(ctx context.Context, row Parked, position int64) error 
 	return nil
 }
 
-// attempt hands a record or an epoch to the handler, and reports whether the case can go on. After ErrRejected it
-// stores a dead letter, and the case goes on. Any other failure parks the case. row is how the case is parked so far,
-// or zero. An error means that the result of the attempt may not have been stored.
+// attempt calls the subscription's handler for one delivery, and records any failure. The row parameter is the case's
+// retry state, or zero if the case is not being retried.
+//
+// It returns true if the case's later entries can now be delivered. That is so after a success, and after a permanent
+// rejection ([ErrRejected]), which is stored as a [DeadLetter]. After any other handler error, the case is [Parked] for
+// a retry. An error from attempt itself means that the outcome may not have been stored.
 func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (canGoOn bool, err error) {
-	// Attempts are counted for each entry, so another entry starts afresh. The names of the case's items are kept, so
-	// that parking it again erases those of earlier sessions.
+	// Attempts are counted per entry, so start afresh for a different entry. Keep the item names, so that parking the
+	// case again deletes the items of earlier sessions.
 	if row.Seq != delivery.Seq {
 		row = Parked{
 			Subscription: s.sub.Name,
@@ -356,8 +397,8 @@ func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (c
 	delivery.District = s.district
 	delivery.Attempt = row.Attempts + 1
 	delivery.Abandon = func(failure error) {
-		// The program's handler hangs or has ended its goroutine. Handle will not return, so do here what its callers
-		// would have done.
+		// The handler is stuck or has ended its goroutine, so Handle will not return. Do here what its callers would
+		// have done.
 		err := s.park(ctx, row, failure)
 		hasMore := s.dequeue(row.Case, err)
 		s.drain(ctx, row.Case, hasMore)
@@ -370,7 +411,7 @@ func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (c
 	case failure != nil:
 		return false, s.park(ctx, row, failure)
 	case s.sub.ReadsPresent:
-		// Such a handler has acted on the case as it is now, which makes up for any entry that it rejected before.
+		// This handler acts on the case's current state, so a success makes up for any earlier rejection.
 		letter := DeadLetter{Subscription: s.sub.Name, Case: delivery.Case}
 		err = DropDeadLetter(ctx, s.dispatcher.store, s.district, letter)
 	}
@@ -380,11 +421,15 @@ func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (c
 	return true, nil
 }
 
-// park stores that an attempt has failed or was postponed, unless the end of the session may be the reason.
+// park puts a case's deliveries on hold after the handler has failed or asked for a postponement. It stores the
+// handler's error and schedules a retry, with exponential backoff after a failed attempt.
+//
+// If ctx is done, park stores nothing and returns the context's error, because the cancellation may have caused the
+// failure.
 func (s *session) park(ctx context.Context, row Parked, failure error) error {
 	now, err := s.dispatcher.clock.Trusted(ctx)
-	// A handler that was cut off by the end of the session is not to blame. The next session hands it the entry again.
-	// This precedes the check of err, because the end of the session may have failed the read of the clock too.
+	// The next session will deliver the entry again. Check ctx before err, because cancellation may have made the clock
+	// read fail too.
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -392,23 +437,23 @@ func (s *session) park(ctx context.Context, row Parked, failure error) error {
 		return err
 	}
 
-	// Since keeps the time of the entry's first failure across later attempts.
+	// Since is the time of the first failure, so later attempts must not change it.
 	if !row.HasFailed() {
 		row.Since = now
 	}
 	row.Next = now
-	row.Request = s.request // that request to retry is served, and must not make the case due again
+	row.Request = s.request // marks the latest RequestRetry call as served
 	row.isQueued = false    // so that selectDue can pick the case for its next retry
 
 	reason := ReasonOf(failure)
-	// The handler names the time itself if its destination is paused, or its message is not due yet.
+	// The handler chooses the retry time itself if its destination is paused or its message is not due yet.
 	if postponed, ok := errors.AsType[*PostponedError](failure); ok {
 		row.Next = postponed.Until
 		reason = postponed.Reason
 	}
-	row.Reason = cmp.Or(reason, row.Reason) // a postponement without a reason keeps the last failure
+	row.Reason = cmp.Or(reason, row.Reason) // a postponement without a reason keeps the last error
 
-	// A postponement without a failed attempt neither counts as one nor lengthens the backoff.
+	// A mere postponement does not count as an attempt, and does not lengthen the backoff.
 	if WasTried(failure) {
 		row.Attempts++
 		delay := backoff.Delay(firstBackOff, maxBackOff, row.Attempts)
@@ -422,10 +467,12 @@ func (s *session) park(ctx context.Context, row Parked, failure error) error {
 	return nil
 }
 
-// itemName returns the name of this session's item about a case.
+// itemName returns the key under which this session stores a parked case.
 func (s *session) itemName(id uuid.UUID) string { return parkedName(s.sub.Name, id, s.id) }
 
-// putParked stores a parked case in an item of this session, and erases its other items.
+// putParked saves the retry state of a case whose deliveries are on hold, both in the store and in s.parked. The state
+// is stored under a key that belongs to this session. Any copies under other keys, such as those of earlier sessions,
+// are deleted in the same write.
 func (s *session) putParked(ctx context.Context, row Parked) error {
 	value, err := json.Marshal(row)
 	if err != nil {

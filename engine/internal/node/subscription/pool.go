@@ -9,23 +9,23 @@ import (
 )
 
 const (
-	// maxHandlers is how many cases a subscription handles at a time, not counting those that have
-	// taken longer than concurrent.Timeout.
+	// maxHandlers is the maximum number of cases that one subscription handles concurrently. A case that has taken
+	// longer than concurrent.Timeout no longer counts towards this limit.
 	maxHandlers = 32
-	// maxQueueDelay is how long a case waits for those before it, until it is handled beside them.
+	// maxQueueDelay is how long a case may wait in a handlerPool's queue before the pool starts more goroutines.
 	maxQueueDelay = 5 * time.Millisecond
 )
 
-// handlerPool runs the tasks of one subscription in order of arrival. Quick tasks follow each other on one
-// goroutine, which costs half as much as a goroutine each and leaves the other processors to commands.
-// Once a task has waited for maxQueueDelay, more goroutines join.
+// handlerPool is a goroutine pool that runs one subscription's tasks, starting them in order of arrival. Quick tasks
+// run one after another on a single goroutine. That costs half as much as a goroutine per task, and leaves the other
+// processors free for commands. If a task has waited for maxQueueDelay, the pool starts more goroutines.
 //
-// The zero value is ready for use. It is safe for concurrent use, and has no goroutine while it has no task.
+// The zero value is ready for use, and it is safe for concurrent use. An idle pool has no goroutines.
 type handlerPool struct {
 	mu        sync.Mutex
 	queue     []queuedTask
-	workers   map[*poolWorker]struct{} // those that count towards maxHandlers
-	isWatched bool                     // a call of reinforce is to come
+	workers   map[*poolWorker]struct{} // the workers that count towards maxHandlers
+	isWatched bool                     // a call to reinforce is scheduled
 }
 
 type queuedTask struct {
@@ -33,10 +33,11 @@ type queuedTask struct {
 	since time.Time
 }
 
-// poolWorker is a goroutine of a pool. since is when it took its task.
+// poolWorker represents one goroutine of a handlerPool. The since field is when it started its current task.
 type poolWorker struct{ since time.Time }
 
-// add queues a task, which may end its goroutine.
+// add queues a task to run on one of the pool's goroutines, and returns without waiting. The pool keeps working even if
+// the task hangs or calls runtime.Goexit.
 func (p *handlerPool) add(task func()) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -50,8 +51,8 @@ func (p *handlerPool) add(task func()) {
 	}
 }
 
-// reinforce starts workers, up to maxHandlers, if a task has waited too long. It calls itself again later as long as
-// any task waits.
+// reinforce adds goroutines to the pool, up to maxHandlers, if the oldest queued task has waited for maxQueueDelay. It
+// is called by a timer, and reschedules itself for as long as tasks are queued.
 func (p *handlerPool) reinforce() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -60,13 +61,14 @@ func (p *handlerPool) reinforce() {
 	if !p.isWatched {
 		return
 	}
-	// The task for which this call was timed may have started, so that the oldest one left has not waited long enough.
+	// The task that set this timer may have started already, and the oldest remaining task may not have waited long
+	// enough.
 	if remaining := maxQueueDelay - time.Since(p.queue[0].since); remaining > 0 {
 		time.AfterFunc(remaining, p.reinforce)
 		return
 	}
 
-	// Slow workers stop counting, so that handlers which hang cannot take up the whole pool.
+	// Stop counting slow workers, so that handlers that hang cannot fill the pool.
 	isSlow := func(w *poolWorker, _ struct{}) bool { return time.Since(w.since) > concurrent.Timeout }
 	maps.DeleteFunc(p.workers, isSlow)
 	for range min(len(p.queue), maxHandlers-len(p.workers)) {
@@ -75,7 +77,7 @@ func (p *handlerPool) reinforce() {
 	time.AfterFunc(maxQueueDelay, p.reinforce)
 }
 
-// startWorker starts a goroutine that runs tasks. The caller holds p.mu.
+// startWorker starts a goroutine that runs queued tasks until next returns nil. The caller must hold p.mu.
 func (p *handlerPool) startWorker() {
 	if p.workers == nil {
 		p.workers = map[*poolWorker]struct{}{}
@@ -90,8 +92,8 @@ func (p *handlerPool) startWorker() {
 	}()
 }
 
-// next returns the next task of a worker, or nil if it must end: nothing waits, or it was slow and no
-// longer counts.
+// next removes the oldest task from the queue, and returns it for worker w to run. It returns nil if the worker should
+// exit. That happens if the queue is empty, or if the pool dropped the worker because its last task took too long.
 func (p *handlerPool) next(w *poolWorker) func() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -101,30 +103,33 @@ func (p *handlerPool) next(w *poolWorker) func() {
 	}
 
 	task := p.queue[0].run
-	p.queue[0] = queuedTask{} // so that the array does not keep the task alive
+	p.queue[0] = queuedTask{} // let the garbage collector free the task
 	p.queue = p.queue[1:]
 	w.since = time.Now()
 	return task
 }
 
-// wakePause is the least time between two wakings of a subscription.
+// wakePause is the minimum interval between the wakeups that a pacer allows.
 const wakePause = 10 * time.Millisecond
 
-// pacer lets the readers of one subscription go on together, at most once in a wakePause. So a lone entry is
-// handled at once, and a stream of them in bursts, which is far cheaper.
+// pacer limits how often a subscription wakes up to read new entries. The subscription's readers in all districts wake
+// together, at most once per wakePause. A single entry is thus handled at once, while a steady stream is handled in
+// batches, which is far cheaper.
 //
-// The zero value is ready for use. It is safe for concurrent use.
+// The zero value is ready for use, and it is safe for concurrent use.
 type pacer struct {
 	mu     sync.Mutex
-	latest time.Time // the last waking, or the one that is to come
+	latest time.Time // the time of the last wakeup, or of the next if one is scheduled
 }
 
-// delay returns how long a reader must wait for the next waking.
+// delay returns how long the caller must sleep before it reads new entries, so that wakeups are at least wakePause
+// apart. It returns 0 if the last wakeup was long enough ago. Callers that arrive during the same pause all wake at the
+// same time.
 func (p *pacer) delay() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	// If a waking is to come, the reader joins it. Otherwise it sets the next one.
+	// Schedule a wakeup, unless there is already one in the future.
 	now := time.Now()
 	if !p.latest.After(now) {
 		restOfPause := max(0, wakePause-now.Sub(p.latest))

@@ -13,13 +13,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// maxBusyDistricts is in how many districts sessions are started, or cursors are moved, at a time.
+// maxBusyDistricts limits how many sessions may be starting, or how many cursors may be updated, at the same time.
 const maxBusyDistricts = 8
 
-// wakeSubscriber has a subscriber look for work. If it has no goroutine, one is started, provided that
-// [Dispatcher.Run] is in progress.
+// wakeSubscriber tells a subscriber to check for entries to deliver. If the subscriber has no goroutine and
+// [Dispatcher.Run] is in progress, it starts one. It does not wait for the delivery.
 func (dp *Dispatcher) wakeSubscriber(s *subscriber) {
-	// The signal comes first, because a goroutine that is about to end looks at it after clearing isRunning.
+	// Raise the signal first, because a goroutine that is about to exit checks the signal after clearing isRunning.
 	s.wakeup.Raise()
 	if s.isRunning.Load() {
 		return
@@ -35,18 +35,21 @@ func (dp *Dispatcher) wakeSubscriber(s *subscriber) {
 	}
 }
 
-// districtSnapshot is a district with its subscribers, and the ends of its log and register as last observed.
+// districtSnapshot holds a district's subscribers, and the last known lengths of its log and configuration log.
 type districtSnapshot struct {
 	state       *District
 	ends        store.District
 	subscribers []*subscriber
 }
 
-// busySubscribers returns the subscribers that have work in the logs as they were last observed, sorted by district. It
-// reads the cursors of new ones and the metadata of changed registers, with few calls for all of them. If the cursors
-// of some districts cannot be read, it returns the error beside the subscribers that it knows of.
+// busySubscribers returns the subscribers that have work to do, such as unread entries or a due retry. A subscriber
+// reads one district's log for one subscription. The result is sorted by district, and is based on the last known
+// length of each log.
+//
+// It first loads the stored progress of any new subscribers. If that fails for some districts, it returns the error
+// together with the busy subscribers that it could find.
 func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, err error) {
-	// The node has no subscriptions: the index is nil before the first, and empty once the last has been removed.
+	// There are no subscriptions. The index is nil before the first is added, and empty after the last is removed.
 	if index := dp.byDistrict.Load(); index == nil || len(*index) == 0 {
 		return nil, nil
 	}
@@ -60,25 +63,28 @@ func (dp *Dispatcher) busySubscribers(ctx context.Context) (busy []*subscriber, 
 
 	for _, district := range snapshots {
 		for _, s := range district.subscribers {
-			// The loss is noted before the end of the log. Otherwise a running session could read the entries of a new
-			// epoch before it knows that it must announce that epoch.
+			// Record the data loss before the end of the log. Otherwise a running session could read the entries of a
+			// new epoch before it knows that it must announce that epoch.
 			s.observeLoss(district.state.loss())
 			s.observe(district.ends.Log)
 
-			// A subscriber whose cursor has not been read yet would seem to have the whole log before it.
+			// Skip a subscriber whose cursor has not been read yet, because the whole log would seem unread.
 			if s.reader.Progress.IsStarted() && s.hasWork(now) {
 				busy = append(busy, s)
 			}
 		}
 	}
 
-	// A fixed order lets a scenario on a virtual clock run the same way every time.
+	// Sort, so that a run on a virtual clock is repeatable.
 	slices.SortStableFunc(busy, func(a, b *subscriber) int { return strings.Compare(a.district, b.district) })
 	return busy, readErr
 }
 
-// snapshotDistricts returns all districts with their subscribers. unread holds, by name, those for which the store
-// must be read: they have a new subscriber, or a new record in the register.
+// snapshotDistricts returns every known district with its subscribers, and creates any subscribers that are missing.
+//
+// The second result, keyed by district name, holds the districts about which the caller must read more from the store.
+// In each of them, either a subscriber's stored progress is not loaded yet, or the configuration log has new records,
+// which may report a data loss.
 func (dp *Dispatcher) snapshotDistricts() (all []districtSnapshot, unread map[string]districtSnapshot) {
 	unread = map[string]districtSnapshot{}
 	for _, d := range dp.allDistricts() {
@@ -99,8 +105,11 @@ func (dp *Dispatcher) snapshotDistricts() (all []districtSnapshot, unread map[st
 	return all, unread
 }
 
-// readCursorsAndMetadata gives districts the metadata of their registers, which says when they last lost work, and
-// gives their new subscribers the stored cursors. Its errors are those of [directory.Gather].
+// readCursorsAndMetadata loads what the subscribers in the given districts need before they can start. Each new
+// subscriber gets its stored cursors, which say how far it has read. Each district gets the time of its last possible
+// data loss, such as a restore.
+//
+// A district that does not respond does not stop the others; see [directory.Gather] for the errors.
 func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[string]districtSnapshot) error {
 	if len(unread) == 0 {
 		return nil
@@ -116,8 +125,8 @@ func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[str
 		for i, name := range names {
 			districts[i] = unread[name].ends
 		}
-		// A register that cannot be read must not keep the subscribers from getting their cursors. While its metadata
-		// is out of date, snapshotDistricts returns the district as unread again.
+		// Ignore the error, because an unreadable configuration log must not keep the subscribers from getting their
+		// cursors. While the metadata is out of date, snapshotDistricts keeps returning the district as unread.
 		metadata, _ := dp.districts.ListMetadata(ctx, districts)
 		for _, meta := range metadata {
 			unread[meta.District].state.noteMetadata(meta)
@@ -125,7 +134,7 @@ func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[str
 
 		for _, name := range names {
 			for _, s := range unread[name].subscribers {
-				// A subscriber that has started keeps track of its own progress.
+				// A subscriber that has started already tracks its own progress.
 				if !s.reader.Progress.IsStarted() {
 					s.noteCursors(cursors[name])
 				}
@@ -137,8 +146,12 @@ func (dp *Dispatcher) readCursorsAndMetadata(ctx context.Context, unread map[str
 	return err
 }
 
-// Run starts the subscribers that have work after each signal of planned. While it runs, a commit of this node starts
-// those that want one of its entries. It returns when ctx has ended and they have stopped.
+// Run delivers entries to the subscriptions in the background until ctx is done, and returns once all delivery
+// goroutines have stopped.
+//
+// Run does not poll the store. Instead it waits for the given signal, which the scheduler raises whenever it has read
+// the lengths of the districts' logs. Run then starts delivery wherever there is work. This node's own commits start
+// delivery directly.
 func (dp *Dispatcher) Run(ctx context.Context, planned concurrent.Signal) {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -147,7 +160,7 @@ func (dp *Dispatcher) Run(ctx context.Context, planned concurrent.Signal) {
 	dp.setStart(func(s *subscriber) {
 		running.Go(func() { dp.runSubscriber(ctx, s, startSlots) })
 	})
-	defer dp.setStart(nil) // before the wait, so that no commit adds a goroutine during it
+	defer dp.setStart(nil) // runs before running.Wait, so that no commit adds a goroutine during the wait
 
 	for {
 		select {
@@ -156,8 +169,8 @@ func (dp *Dispatcher) Run(ctx context.Context, planned concurrent.Signal) {
 		case <-planned:
 		}
 
-		// After an error the subscribers that were found start all the same, and the next signal tries the others. The
-		// scheduler's loop logs a store that does not answer.
+		// Ignore the error: the subscribers that were found can start, and the next signal tries the others. The
+		// scheduler's loop already logs an unresponsive store.
 		busy, _ := dp.busySubscribers(ctx)
 		for _, s := range busy {
 			dp.wakeSubscriber(s)
@@ -171,9 +184,11 @@ func (dp *Dispatcher) setStart(start func(*subscriber)) {
 	dp.start = start
 }
 
-// runSubscriber runs the sessions of a subscriber, until ctx ends, or one ends and no wakeup is left for this
-// goroutine. A session holds one of startSlots at most until it has read its backlog or begins to wait for a held
-// lease.
+// runSubscriber is the goroutine that delivers one district's entries to one subscription. It runs a delivery session,
+// and starts another if the subscriber was woken meanwhile. It returns when no wakeup is pending or ctx is done.
+//
+// The startSlots semaphore limits how many subscribers catch up on old entries at once. A session releases its slot
+// once it has queued those entries, or when it has to wait for another node's lease.
 func (dp *Dispatcher) runSubscriber(ctx context.Context, s *subscriber, startSlots concurrent.WorkSlots) {
 	for {
 		releaseSlot := sync.OnceFunc(startSlots.Take())
@@ -181,10 +196,11 @@ func (dp *Dispatcher) runSubscriber(ctx context.Context, s *subscriber, startSlo
 		dp.health.ReportFailure(ctx, &s.failures, s.district, err,
 			"a subscription cannot read the log", "subscription", s.sub.Name)
 		if err != nil {
-			concurrent.Sleep(ctx, dp.leases.PollInterval()) // or every commit would start another failing session
+			// Pause, because otherwise every commit would start another failing session.
+			concurrent.Sleep(ctx, dp.leases.PollInterval())
 		}
 
-		// A wakeup that came while isRunning was set has started no goroutine, so this one must go on,
+		// A wakeup that arrived while isRunning was set did not start a goroutine, so this goroutine must handle it,
 		// unless a later wakeup has started another.
 		s.isRunning.Store(false)
 		if ctx.Err() != nil || len(s.wakeup) == 0 {
@@ -196,8 +212,9 @@ func (dp *Dispatcher) runSubscriber(ctx context.Context, s *subscriber, startSlo
 	}
 }
 
-// RunOnce calls handlers until they have nothing left to do or the store fails, and reports
-// whether it called any.
+// RunOnce delivers all pending entries to the subscriptions, including entries that the handlers themselves cause, and
+// returns when none are left. It reports whether any handler was called. A handler's failure is stored for a retry and
+// is not returned, but an error from the store stops RunOnce.
 func (dp *Dispatcher) RunOnce(ctx context.Context) (handled bool, err error) {
 	for {
 		called, err := dp.followAll(ctx)
@@ -211,14 +228,15 @@ func (dp *Dispatcher) RunOnce(ctx context.Context) (handled bool, err error) {
 	}
 }
 
-// followAll does the work of all subscriptions once, and reports whether it called a handler. A district that fails
-// stops no other. All errors are returned together, and handled is then false.
+// followAll makes one pass over all subscriptions in all districts, delivering pending entries and due retries. It
+// reports whether any handler was called. A failure in one district does not stop the others. If there are errors,
+// followAll returns false and all the errors joined.
 func (dp *Dispatcher) followAll(ctx context.Context) (handled bool, err error) {
 	if len(dp.All()) == 0 {
 		return false, nil
 	}
 
-	// The logs may have grown since the scheduler last observed them, as by the commands of a handler.
+	// Read the lengths of the logs again, because handlers may have sent commands since the scheduler last read them.
 	logs, logsErr := dp.districts.Logs(ctx)
 	for _, ends := range logs {
 		dp.District(ends.Name).extendTo(ends)

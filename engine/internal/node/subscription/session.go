@@ -20,48 +20,56 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// session is the work of a subscriber while it holds its lease. One goroutine reads the log and queues
-// the records by case. Each queue is a task of the subscription's pool, so a slow case holds up no other.
+// session delivers one district's entries to one subscription, for as long as this node holds the lease that gives it
+// the exclusive right to do so.
+//
+// One goroutine reads the district's log, and puts each record in a queue for its case. Each queue runs as a separate
+// task in the subscription's goroutine pool, so a slow case does not block the others.
 type session struct {
 	*subscriber
 	dispatcher *Dispatcher
-	id         string // random; it names the session's items about parked cases
+	id         string // random; part of the key under which the session stores a parked case
 	lease      cursor.Lease
 	stop       context.CancelCauseFunc // ends the session with an error
 
-	handlers   sync.WaitGroup // counts the queues that are in the pool
-	unstarted  sync.WaitGroup // counts those of them that still wait for a goroutine
+	handlers   sync.WaitGroup // counts the queues that are waiting or running in the pool
+	unstarted  sync.WaitGroup // counts the queues that are still waiting for a goroutine
 	tasksAdded int            // how many queues the session has given to the pool
 	handled    atomic.Bool    // a handler was called
 
-	due     []uuid.UUID // the parked cases whose retries are still to be queued, the earliest first
-	began   int64       // the position of the log at which the session began
-	request string      // the latest request to retry when the session began; see [Dispatcher.RequestRetry]
+	due     []uuid.UUID // parked cases that are due for a retry but not queued yet, earliest first
+	began   int64       // the log position at which the session began
+	request string      // the id of the latest [Dispatcher.RequestRetry] call when the session began
 
 	mu      sync.Mutex
-	queues  map[uuid.UUID][]queueItem // of the cases that have work; the first item of each is under way
-	queued  int64                     // the log is queued or done up to here
+	queues  map[uuid.UUID][]queueItem // pending work by case id; the first item of each queue is in progress
+	queued  int64                     // every record up to this log position is queued or done
 	parked  map[uuid.UUID]Parked
-	retried map[uuid.UUID]int64 // the position up to which a retry has handled a case ahead of the log
+	retried map[uuid.UUID]int64 // by case id, the log position up to which a retry has delivered the entries
 }
 
-// queueItem is a record to handle, or the retry of a parked case.
+// queueItem is one unit of work in a case's queue: either a log record to deliver, or a retry of the case's parked
+// entries.
 type queueItem struct {
 	store.Record
 	isRetry bool
 }
 
-// follow runs a session, unless [session.prepare] finds that it need not or cannot run. It reports whether a handler
-// was called, or false with an error. With stayOpen, the session waits a while for more work.
+// follow delivers one district's pending entries to one subscription. It takes the lease that gives this node the
+// exclusive right to do so, delivers the entries, and releases the lease. This is called a session. It does nothing if
+// there is no work or the lease is unavailable, and it reports whether any handler was called.
 //
-// It calls caughtUp, perhaps several times, to let another session start: before it waits for a held lease, when it has
-// queued its backlog, and on return.
+// If stayOpen is true, the session also waits for new entries until it has been idle for a while.
+//
+// The caller may limit how many sessions start at once. The caughtUp callback tells it that this session no longer
+// counts towards that limit, because the session has queued its backlog, must wait for the lease, or has ended. The
+// callback may be called more than once.
 func (dp *Dispatcher) follow(
 	ctx context.Context, subscriber *subscriber, caughtUp func(), stayOpen bool,
 ) (handled bool, err error) {
 	defer caughtUp()
 
-	// A session that stays open ends when it is woken and sees that somebody waits.
+	// Ask any open session of this subscriber to end. It does so when it is woken and sees that waiting is positive.
 	subscriber.waiting.Add(1)
 	subscriber.wakeup.Raise()
 	subscriber.working.Lock()
@@ -87,18 +95,23 @@ func (dp *Dispatcher) follow(
 	}
 
 	err = s.run(ctx, caughtUp, stayOpen)
-	// ErrFenced is no failure: another node has got the lease or moved the cursor, or deliveries were paused.
+	// ErrFenced is not a failure. It means that another node has taken the lease or moved the cursor, or that
+	// deliveries were paused.
 	if err != nil && !errors.Is(err, store.ErrFenced) {
 		return false, err
 	}
 	return s.handled.Load(), nil
 }
 
-// prepare reads the cursor and the lease, and reports whether a session can run: the clock is trusted, deliveries are
-// not paused, there is work and the lease can be taken.
+// prepare reports whether a delivery session should start, and sets s.lease if so. It returns false if the engine's
+// clock seems to be wrong, the district's deliveries are paused, there is nothing to deliver, or another node keeps the
+// lease.
+//
+// If the lease is held, prepare may wait up to one lease period for it. It calls caughtUp before waiting, so that the
+// caller can start other sessions meanwhile.
 func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, err error) {
 	now, err := s.dispatcher.clock.Now(ctx)
-	// An untrusted clock holds up subscriptions like the work on cases. The clock logs that itself.
+	// Subscriptions wait while the clock is untrusted, as all work on cases does. The clock logs the problem itself.
 	if clock.IsUntrusted(err) {
 		return false, nil
 	}
@@ -106,7 +119,7 @@ func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, er
 		return false, err
 	}
 
-	// Nothing may be sent for a district that has moved to another database, or awaits approval, as after a restore.
+	// Send nothing for a district that has been relocated to another database, or that awaits approval after a restore.
 	isPaused, err := s.dispatcher.epochs.IsOutboundPaused(ctx, s.district)
 	if err != nil {
 		return false, err
@@ -115,7 +128,7 @@ func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, er
 		return false, nil
 	}
 
-	// The stored cursors show whether another node has done the work already.
+	// Read the stored cursors, because another node may have done the work already.
 	cursors, err := s.dispatcher.store.Cursors(ctx, s.district)
 	if err != nil {
 		return false, err
@@ -133,12 +146,16 @@ func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, er
 	return s.lease.Await(ctx)
 }
 
-// run takes the lease, works, saves the cursor and releases the lease.
+// run takes the session's lease, delivers entries, saves the subscription's position in the log, and releases the
+// lease. It waits for running handlers before it saves.
+//
+// It calls caughtUp whenever all known entries have been queued. If stayOpen is true, it then waits a while for new
+// entries; see [session.dispatch].
 func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) error {
 	work := func(ctx context.Context, stop context.CancelCauseFunc) {
 		s.stop = stop
 		err := s.dispatch(ctx, caughtUp, stayOpen)
-		// A request to retry is no failure. The queued work is finished, and the next session takes up the request.
+		// A retry request is not a failure, so let the queued work finish. The next session handles the request.
 		if err != nil && !errors.Is(err, errRetryRequested) {
 			stop(err)
 		}
@@ -150,8 +167,8 @@ func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) err
 	}
 	_, err := s.lease.Run(outer, cursor.Steps{Load: s.load, Work: work, Renew: s.renew, Save: save})
 
-	// A retry may have been interrupted, so schedule the parked cases again. While an epoch is parked, which it is
-	// under uuid.Nil, the cases wait for it, and scheduling them would start sessions that cannot retry them.
+	// Schedule the parked cases again, because a retry may have been interrupted. While an epoch is parked, schedule
+	// only the epoch. The cases must wait for it, so sessions started for them could do nothing.
 	for id, row := range s.parked {
 		isEpoch := id == uuid.Nil
 		if isEpoch || !s.awaitsEpoch.Load() {
@@ -161,12 +178,14 @@ func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) err
 	return err
 }
 
-// save stores the cursor at the end of a session, unless the store has gone back in time meanwhile.
+// save stores the subscription's position in the district's log at the end of a session. It stores nothing if
+// isRolledBack is true, which means that the database has gone back to an earlier state.
 //
-// If the cursor is not stored, the subscriber's progress in memory is dropped too. What this session has passed
-// rests on items about parked cases, which the next holder of the lease may change.
+// If the position cannot be stored, save resets the position in memory to the last stored value, so that the later
+// entries are read again. The unsaved position may lie past entries whose delivery failed. That is safe only while
+// their retry records stay as they are, and the next holder of the lease may change those records.
 func (s *session) save(ctx context.Context, isRolledBack bool) error {
-	// The reader is unloaded if reading or moving the cursor has failed, or if somebody else has moved it.
+	// The reader is unloaded if reading or saving the cursor failed, or if another node has moved the cursor.
 	if !s.reader.IsLoaded() || isRolledBack {
 		s.reader.Progress.Rewind()
 		return nil
@@ -183,23 +202,27 @@ func (s *session) save(ctx context.Context, isRolledBack bool) error {
 	return nil
 }
 
-// load reads the cursor, and then the parked cases. A case is parked before the cursor passes its entry, so this
-// order misses none.
+// load reads the state from which a session resumes: the subscription's cursor (its position in the district's log),
+// and the cases that are waiting for a retry.
+//
+// The cursor must be read first. A failed case is stored before the cursor moves past its entry, so this order cannot
+// miss a failed case.
 func (s *session) load(ctx context.Context) error {
 	s.reader.Unload()
 	if err := s.reader.Load(ctx); err != nil {
 		return err
 	}
 
-	// Another node may have begun an epoch that pauses the district's deliveries. handleItem sees that only if the
-	// cached register has it.
+	// Refresh the configuration log, because another node may have paused the district's deliveries, and handleItem
+	// checks only the cached copy.
 	state, err := s.dispatcher.configLogs.Refresh(ctx, s.district)
 	if err != nil {
 		return err
 	}
 
-	// A district that has joined from another database brings its old entries, which are not new events. So a
-	// subscription without a cursor starts after the latest joining, unless it acts on the present state of every case.
+	// A district that was relocated to this database brings its old entries, which are not new events. So a
+	// subscription without a cursor starts after the latest relocation, unless it needs to see every case
+	// (ReadsPresent).
 	start := s.reader.Value()
 	if start == 0 && !s.sub.ReadsPresent {
 		for _, e := range state.Epochs() {
@@ -215,8 +238,9 @@ func (s *session) load(ctx context.Context) error {
 	return s.loadParked(ctx)
 }
 
-// renew renews the lease, and moves the stored cursor up to the first record that was not done before.
-// The renewal proves that no other node has worked meanwhile.
+// renew renews the session's lease, and then saves how far the subscription has got in the district's log. The lease
+// comes first, because a successful renewal proves that no other node has taken over. It returns [store.ErrFenced] if
+// another node has taken the lease or changed the saved position.
 func (s *session) renew(ctx context.Context) error {
 	reached := s.noteReached()
 	if err := s.lease.Acquire(ctx); err != nil {
@@ -226,15 +250,16 @@ func (s *session) renew(ctx context.Context) error {
 	if err := s.reader.MoveTo(ctx, reached); err != nil {
 		return err
 	}
-	if !s.reader.IsLoaded() { // somebody else has moved the cursor
+	if !s.reader.IsLoaded() { // another node has moved the cursor
 		return store.ErrFenced
 	}
 	s.reader.Progress.SetSaved(reached)
 	return nil
 }
 
-// noteReached returns the position up to which every record is handled or parked, and records it in the reader's
-// progress.
+// noteReached returns the log position up to which every record has been either handled or stored for a retry. That is
+// the position that can safely be saved, although later records of other cases may have finished too. It also advances
+// the reader's in-memory progress to that position.
 func (s *session) noteReached() int64 {
 	s.mu.Lock()
 	reached := s.queued
@@ -252,21 +277,20 @@ func (s *session) noteReached() int64 {
 	return reached
 }
 
-// gapDelay is how long a session waits before it reads the log to close a gap between this node's commits.
-// Those of one batch are handed over in any order, so most gaps close by themselves.
+// gapDelay is how long a session waits for a missing commit of this node before it reads that commit from the store.
+// The commits of one batch are reported in any order, so the missing commit usually arrives within this time.
 const gapDelay = time.Millisecond
 
-// dispatch is the main loop of a session. Each round announces new epochs if the subscription wants them, queues the
-// new records of the log, and then queues some of the retries that are due. Those epochs are records in the district's
-// register which say that work may have been lost, as in a restore. dispatch calls caughtUp whenever it has queued the
-// backlog of the log, so that the caller can let another session start.
+// dispatch is the main loop of a delivery session. Each round first tells the handler of any new epoch (a possible data
+// loss, such as a restore). It then queues the new records of the district's log, and some of the retries that are due.
+// Finally it calls caughtUp, so that the caller can let another session start.
 //
-// Without stayOpen, as in [Dispatcher.RunOnce], dispatch returns as soon as everything is queued. With stayOpen, as in
-// [Dispatcher.Run], it waits for more, until the session has been idle for a whole tick or another call of follow waits
-// for the subscriber. A busy log therefore needs no new lease for each record.
+// If stayOpen is false, dispatch returns as soon as everything is queued. Otherwise it waits for more records, so that
+// a busy log does not need a new lease for each record. It stops waiting if the session has been idle for one lease
+// renewal interval, or if another session is waiting to start for the same subscriber.
 //
-// It also returns nil when it finds that ctx has ended or that an epoch stays parked. An error ends the session, and a
-// later session goes on from the cursor. Handlers may still be at work when dispatch returns; run waits for them.
+// It also returns nil if ctx is done, or if an epoch could not be announced. After an error, a later session resumes
+// from the stored cursor. Handlers may still be running when dispatch returns, and the caller must wait for them.
 func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) error {
 	idle := time.NewTicker(s.dispatcher.leases.RenewalInterval())
 	defer idle.Stop()
@@ -275,13 +299,13 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 	readAtLastTick := int64(-1) // there has been no tick yet
 
 	for ctx.Err() == nil {
-		// The end is read before the epochs are announced, so that the read of the store does not reach into an epoch
-		// that begins in between. It does not limit this node's own commits, which enqueueUnread takes from memory.
+		// Note the end of the log before announcing epochs. If another epoch begins afterwards, the read from the store
+		// then stops short of that epoch's entries. This does not limit this node's own commits, which enqueueUnread
+		// takes from memory.
 		logEnd := s.knownLogEnd()
 
-		// A handler that wants epochs must learn what was lost before it gets the entries that took its place. So the
-		// log is not read while an epoch stays parked, as after a failed attempt. The session then ends, and a later
-		// one tries the epoch again when its retry is due.
+		// The handler must learn of a data loss before it gets the entries that replace the lost ones. So end the
+		// session if an epoch is still parked. A later session tries the epoch again when its retry is due.
 		announced, err := s.announceEpochs(ctx)
 		if err != nil {
 			return err
@@ -290,9 +314,8 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 			return nil
 		}
 
-		// This node's own commits arrive in memory, but not always in order. Waiting for a gap between them to close is
-		// cheaper than reading the missing records from the store. The wait is only an optimisation, for a session that
-		// follows commits as they arrive. Without stayOpen, or if the gap remains, enqueueUnread reads the store.
+		// This node's own commits arrive in memory, but not always in order. Waiting briefly for a missing commit is
+		// cheaper than reading it from the store. If the gap remains, enqueueUnread reads the store.
 		if stayOpen && s.reader.Progress.HasGap(s.reader.Position(), logEnd) {
 			concurrent.Sleep(ctx, gapDelay)
 		}
@@ -305,41 +328,40 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 			return nil
 		}
 
-		// noteReached frees the node's own commits that the session has passed. Each renewal of the lease calls it, and
-		// this call after each page frees that memory in between.
+		// Call noteReached after each page of records, to free the commits in memory that have been handled. Otherwise
+		// they would stay until the next renewal of the lease.
 		if s.reader.Position()-readAtLastCleanup >= cursor.PageSize {
 			readAtLastCleanup = s.reader.Position()
 			s.noteReached()
 		}
 
-		// Retries are queued a few at a time, so that they cannot delay new records for long. The backlog of the log is
-		// queued by now, so caughtUp is called whether or not the retries fail.
+		// Queue only a few retries at a time, so that they cannot delay new records for long. Call caughtUp even if
+		// that fails, because the new records are all queued by now.
 		moreRetries, err := s.enqueueRetries(ctx)
 		caughtUp()
 		if err != nil {
 			return err
 		}
-		// The remaining retries are due already, so the next round starts without waiting for a wakeup.
-		// A call of follow that waits for the subscriber therefore waits until all of them are queued.
+		// The remaining retries are already due, so start the next round at once, even if another session is waiting.
 		if moreRetries {
 			continue
 		}
 
-		// Another call of follow, such as that of RunOnce, cannot start until this session has ended.
+		// Make way for a waiting session, such as one for RunOnce, which cannot start until this session ends.
 		isWantedElsewhere := s.waiting.Load() > 0
 		if !stayOpen || isWantedElsewhere {
 			return nil
 		}
 
-		// The wakeup is raised by a commit with wanted entries, by a scheduler round that finds work for the
-		// subscriber, and by a call of follow that begins to wait.
+		// The wakeup is raised by a commit with wanted entries, by the scheduler when it finds work for the subscriber,
+		// and by a session that is waiting to start.
 		select {
 		case <-ctx.Done():
 		case <-s.wakeup:
 			s.awaitBurst(ctx)
 		case <-idle.C:
-			// The session ends if it has read nothing since the last tick and no handler is at work. If it ended during
-			// a slow handler, nobody would read the log for the other cases until that handler returned.
+			// End the session if it has read nothing since the last tick and no handler is running. If it ended during
+			// a slow handler, the other cases' new entries would not be read until that handler returned.
 			if s.reader.Position() == readAtLastTick && s.isIdle() {
 				return nil
 			}
@@ -349,29 +371,30 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 	return nil
 }
 
-// enqueueUnread queues the wanted records of the log, at least up to position end. It reports false if ctx
-// ended first.
+// enqueueUnread reads the new records in the district's log, at least up to position end, and queues those that the
+// subscription wants. It returns false if it stopped early because ctx was done.
 func (s *session) enqueueUnread(ctx context.Context, end int64) (complete bool, err error) {
 	for rec, err := range s.reader.Unread(ctx, end) {
 		if err != nil {
 			return false, err
 		}
 		if ctx.Err() != nil {
-			// The reader's position already counts rec, which is not queued. Leave s.queued behind, or the
-			// stored cursor would skip that record.
+			// The reader's position already includes rec, which is not queued. Do not update s.queued, because the
+			// stored cursor would then skip that record.
 			return false, nil
 		}
 		s.enqueue(ctx, queueItem{Record: rec})
 	}
 
-	// The records that the subscription does not want are done, too.
+	// Unwanted records count as done too.
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.queued = s.reader.Position()
 	return true, nil
 }
 
-// awaitBurst delays a session that is woken often, so that it handles a stream of records in bursts.
+// awaitBurst sleeps briefly if the subscription was last woken less than wakePause ago. A steady stream of new entries
+// is then handled in batches, which is cheaper than waking for each entry.
 func (s *session) awaitBurst(ctx context.Context) {
 	delay := s.sub.pacer.delay()
 	if delay <= 0 {
@@ -382,20 +405,22 @@ func (s *session) awaitBurst(ctx context.Context) {
 	s.wakeup.Clear() // the next round reads whatever arrived during the delay
 }
 
-// isIdle reports whether nothing is queued or under way.
+// isIdle reports whether the session has no queued or running deliveries.
 func (s *session) isIdle() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.queues) == 0
 }
 
-// maxUnstarted is how many cases of a session may wait in the pool, so that a backlog fills neither the memory
-// nor the queue that all districts share.
+// maxUnstarted limits how many of a session's cases may wait for a goroutine. A large backlog then cannot fill the
+// memory, or the pool's queue that all districts share.
 const maxUnstarted = 2 * maxHandlers
 
-// enqueue adds an item to the queue of its case, and gives a new queue to the pool. Once in maxUnstarted new queues, it
-// first waits until the earlier ones have started. On a virtual clock it waits for the new queue to end, so that a
-// scenario runs the same way every time.
+// enqueue appends a delivery or a retry to the queue of its case. If that queue was empty, it submits a task to the
+// goroutine pool to work through the queue.
+//
+// To limit the backlog, enqueue blocks after every maxUnstarted tasks until the earlier tasks have started. With a
+// virtual clock, it also waits for each task to finish, so that tests and simulations are repeatable.
 func (s *session) enqueue(ctx context.Context, item queueItem) {
 	id := item.Case
 	s.mu.Lock()
@@ -403,7 +428,7 @@ func (s *session) enqueue(ctx context.Context, item queueItem) {
 	s.queues[id] = append(s.queues[id], item)
 	s.queued = max(s.queued, item.Position)
 	s.mu.Unlock()
-	if isUnderWay { // the task that drains this queue will come to the item
+	if isUnderWay { // the existing task for this queue will reach the item
 		return
 	}
 
@@ -423,11 +448,12 @@ func (s *session) enqueue(ctx context.Context, item queueItem) {
 	}
 }
 
-// drain works through the queue of a case while it has more, and then counts it as done. If the session ends
-// meanwhile, the rest stays queued and holds back the cursor.
+// drain handles the queued items of one case in order, and then calls s.handlers.Done. The caller passes false for
+// hasMore if no item is left to handle, and drain then only calls Done. If ctx is done first, the remaining items stay
+// queued, so that the saved log position cannot move past them.
 //
-// If an attempt is abandoned, this call never returns, and Delivery.Abandon calls drain in its place. That is why
-// Done is not deferred: an abandoned handler may end its goroutine, which would count the queue twice.
+// If a handler hangs or exits its goroutine, drain never returns, and Delivery.Abandon calls drain again on another
+// goroutine. Done is therefore not deferred, because it could then be called twice.
 func (s *session) drain(ctx context.Context, id uuid.UUID, hasMore bool) {
 	for hasMore && ctx.Err() == nil {
 		s.mu.Lock()
@@ -440,8 +466,9 @@ func (s *session) drain(ctx context.Context, id uuid.UUID, hasMore bool) {
 	s.handlers.Done()
 }
 
-// dequeue removes the first queued item of a case, and reports whether there is more to do. If handling that item
-// failed with err, it ends the session instead, and the item stays queued.
+// dequeue removes the item that has just been handled from a case's queue, and reports whether more items remain. The
+// err parameter is the result of handling the item. If err is not nil, dequeue stops the session, leaves the item
+// queued and returns false.
 func (s *session) dequeue(id uuid.UUID, err error) (hasMore bool) {
 	if err != nil {
 		s.stop(err)
@@ -458,39 +485,45 @@ func (s *session) dequeue(id uuid.UUID, err error) (hasMore bool) {
 	return true
 }
 
-// handleItem handles one queued item. A handler's failure is stored and not returned; see [session.attempt]. An error
-// means that the session cannot go on.
+// handleItem delivers one queued entry to the subscription's handler, or retries a case whose delivery failed earlier.
+//
+// A case that is waiting for a retry is "parked". Its new entries must not overtake the failed entry, so they are left
+// for the retry to deliver.
+//
+// A handler's failure is stored rather than returned. An error from handleItem means that the session must end.
 func (s *session) handleItem(ctx context.Context, item queueItem) error {
-	// An epoch that pauses deliveries may have begun during the session.
+	// Check for each item, because a restore or a relocation may have paused deliveries during the session.
 	isPaused, err := s.dispatcher.epochs.IsOutboundPaused(ctx, s.district)
 	if err != nil {
 		return err
 	}
-	// ErrFenced ends the session like a lost lease, which follow does not report as a failure.
+	// ErrFenced ends the session as a lost lease does, so follow does not report a failure.
 	if isPaused {
 		return store.ErrFenced
 	}
 
 	s.mu.Lock()
 	row, isParked := s.parked[item.Case]
-	isHandledByRetry := item.Position <= s.retried[item.Case] // true of any retry, whose position is 0
+	isHandledByRetry := item.Position <= s.retried[item.Case] // always true for a retry item, whose position is 0
 	s.mu.Unlock()
 
 	if isParked {
-		// A handler that acts on the present state of the case may succeed now that the case has changed, so a new
-		// entry retries it at once.
+		// A ReadsPresent handler acts on the case's current state, and may succeed now that the case has changed. So
+		// retry it at once on a new entry.
 		if item.isRetry || s.sub.ReadsPresent {
 			return s.retry(ctx, row)
 		}
-		// The entry is passed over, because a later retry reads it from the journal. That is safe only
-		// under an item of this session; see [Parked].
+		// Skip the entry, because a later retry reads it from the journal. First make sure that the case's retry state
+		// is stored under this session's key, where a late write from an earlier session cannot delete it; see
+		// [Parked].
 		if !slices.Contains(row.items, s.itemName(item.Case)) {
 			return s.putParked(ctx, row)
 		}
 		return nil
 	}
 
-	// An earlier retry has done this work: it read the entry from the journal, or unparked the case.
+	// An earlier retry has already delivered this entry. Or the item is itself a retry, for a case that is no longer
+	// parked.
 	if isHandledByRetry {
 		return nil
 	}

@@ -13,31 +13,36 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// subscriber is the reader of one subscription in one district. It works in sessions, apart from the
-// scheduler, so that a handler holds up neither timers nor other subscriptions.
+// subscriber tracks the progress of one subscription through one district's log of entries. It delivers the entries in
+// sessions. A session is one period during which this node holds the lease for the subscription and district.
+//
+// Sessions run separately from the scheduler and from other subscribers, so a slow handler delays neither timers nor
+// other subscriptions.
 type subscriber struct {
 	sub      *Subscription
 	district string
 
-	// working is held during a session, and guards the reader. waiting counts those who want it.
+	// working is held during a session, and guards reader. waiting counts the goroutines that are waiting for working.
 	working sync.Mutex
 	waiting atomic.Int32
 	reader  *cursor.Reader
 
 	wakeup    concurrent.Signal
-	isRunning atomic.Bool // [Dispatcher.Run] has a goroutine for it
+	isRunning atomic.Bool // [Dispatcher.Run] has a goroutine for this subscriber
 	failures  health.FailureLog
-	// awaitsEpoch is set while a parked epoch holds up the log.
+	// awaitsEpoch is set while delivery is blocked because an epoch (a notice of possible data loss) has not reached
+	// the handler.
 	awaitsEpoch atomic.Bool
 
 	mu         sync.Mutex
-	logEnd     int64     // the furthest position that the log is known to have reached
-	nextTry    time.Time // when the earliest of its parked cases is due, or zero
-	lastLoss   int64     // when the latest epoch that it must announce began, in Unix microseconds
-	lossQueued int64     // its cursor of epochs; see epochCursorPrefix
+	logEnd     int64     // the highest known position in the log
+	nextTry    time.Time // the earliest time at which a retry is due, or zero
+	lastLoss   int64     // the time of the latest epoch to announce, in Unix microseconds
+	lossQueued int64     // the time of the latest epoch already queued; see epochCursorPrefix
 }
 
-// wantsRecord is Wants for a record. An unreadable record counts, so that its case is parked.
+// wantsRecord reports whether the subscription wants the journal entry in a stored log record. It returns true if the
+// record cannot be decoded, so that the delivery fails visibly instead of being skipped.
 func (s *Subscription) wantsRecord(rec store.Record) bool {
 	if s.Wants == nil {
 		return true
@@ -49,43 +54,45 @@ func (s *Subscription) wantsRecord(rec store.Record) bool {
 	return s.Wants(&e)
 }
 
-// observe records that the log has reached a position.
+// observe records that the district's log extends at least to the given position.
 func (s *subscriber) observe(position int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.logEnd = max(s.logEnd, position)
 }
 
-// knownLogEnd returns the furthest position that was observed.
+// knownLogEnd returns the highest known position in the district's log. It does not read the store.
 func (s *subscriber) knownLogEnd() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.logEnd
 }
 
-// noteCursors records the values of its stored cursors, which are among those of its district.
+// noteCursors updates the subscriber's in-memory progress from its stored cursors, which another node may have
+// advanced. The map holds all the district's cursors, keyed by name.
 func (s *subscriber) noteCursors(cursors map[string]int64) {
 	s.noteEpochCursor(cursors[epochCursorPrefix+s.sub.Name])
 	s.reader.Progress.AdvanceTo(cursors[s.reader.Name()])
 	s.reader.Progress.SetSaved(cursors[s.reader.Name()])
 }
 
-// retryBy records when a parked case is to be tried again.
+// retryBy makes sure that the subscriber checks for due retries no later than the given time.
 func (s *subscriber) retryBy(at time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.nextTry = calendar.Earliest(s.nextTry, at)
 }
 
-// isRetryDue reports whether a parked case is to be tried now.
+// isRetryDue reports whether the time has come to retry at least one failed or postponed delivery.
 func (s *subscriber) isRetryDue(now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.isRetryDueLocked(now)
 }
 
-// clearDueRetry is isRetryDue, but clears the time of the next try if it has come. That one time stands for all the
-// parked cases, so the caller must then call retryBy for each case that stays parked.
+// clearDueRetry reports whether the time has come to retry a failed or postponed delivery. If so, it clears the
+// scheduled time. The subscriber keeps only one such time for all cases, so the caller must then call retryBy for each
+// case that still needs a retry.
 func (s *subscriber) clearDueRetry(now time.Time) (wasDue bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -100,7 +107,11 @@ func (s *subscriber) isRetryDueLocked(now time.Time) bool {
 	return !s.nextTry.IsZero() && !s.nextTry.After(now)
 }
 
-// hasWork reports whether a session would have something to do. It does not read the store.
+// hasWork reports whether the subscriber has anything to do: unread entries, progress to save, a retry that is due, or
+// a data loss to announce. It does not read the store.
+//
+// Unread entries and unsaved progress do not count while a notice of data loss is waiting for a retry, because the
+// handler must get that notice first.
 func (s *subscriber) hasWork(now time.Time) bool {
 	isBehind := s.reader.Progress.IsBehind(s.knownLogEnd()) || s.reader.Progress.NeedsSave()
 	if isBehind && !s.awaitsEpoch.Load() {

@@ -1,12 +1,16 @@
-// Package subscription hands the entries of logs to the handlers of a program: at least once, and in order within a
-// case. Engine.On, workers, webhooks and notifications all stand on it.
+// Package subscription delivers journal entries to handler functions, at least once and in order within each case.
+// Engine.On, Engine.Work, webhooks and notifications are all built on it.
 //
-// The [Dispatcher] has a subscriber for each [Subscription] in each district. A subscriber works in sessions under a
-// lease of its own, so a slow handler holds up neither timers nor other subscriptions. A case whose entry fails is
-// [Parked] and retried, and an entry that is rejected for good becomes a [DeadLetter].
+// Each node (engine instance) has one [Dispatcher]. For each [Subscription] and district, the dispatcher has a
+// subscriber that reads the district's log, which lists the entries of all its cases. A subscriber runs under its own
+// lease, so a slow handler delays neither timers nor other subscriptions. One period of holding that lease is called a
+// session.
 //
-// The package changes no case and has no loop that polls the store. Package scheduler tells it of commits and of the
-// ends of logs, and delivers the messages between cases itself.
+// If a handler fails, the case is [Parked] and retried later, while other cases continue. An entry that is rejected
+// permanently becomes a [DeadLetter].
+//
+// The package does not change cases or poll for new entries. Package scheduler tells it about commits and the lengths
+// of the logs. Messages between cases are delivered by the scheduler, not by this package.
 package subscription
 
 import (
@@ -18,49 +22,56 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// subscriptionPrefix begins the name of a subscription's cursor in a district's log.
+// subscriptionPrefix begins the name of the stored cursor that holds a subscription's position in a district's log.
 const subscriptionPrefix = "on:"
 
-// BuiltInPrefix begins the names of the subscriptions that send notifications. No program can choose such a name.
+// BuiltInPrefix begins the names of the engine's own subscriptions, which send notifications. Applications cannot use
+// such names.
 const BuiltInPrefix = "engine:"
 
-// IsBuiltIn reports whether a subscription's name has the [BuiltInPrefix].
+// IsBuiltIn reports whether the named subscription is one of the engine's own; see [BuiltInPrefix].
 func IsBuiltIn(name string) bool { return strings.HasPrefix(name, BuiltInPrefix) }
 
-// Subscription is a named reader of the logs of districts, which hands their entries to a function:
-// at least once, and in order within a case. A case whose entry fails is parked; see [Parked].
+// Subscription is a named consumer of journal entries, such as an event handler or a webhook. Its Handle function gets
+// each wanted entry at least once, and in order within each case. If Handle fails, the case is parked: its entries wait
+// for a retry, while other cases continue.
 type Subscription struct {
 	Name string
-	// Districts are the logs to read, or nil for all, including future ones.
+	// Districts lists the districts whose entries are delivered. Nil means all districts, including those created
+	// later.
 	Districts []string
-	// Wants selects the entries to handle. Nil selects all.
+	// Wants selects the entries to deliver. If it is nil, all entries are delivered.
 	Wants func(*journal.Entry) bool
-	// Handle is called concurrently for different cases. It must return soon after ctx ends. An error that matches
-	// [ErrRejected] makes the entry a dead letter. Any other error parks the case, and a [PostponedError] says until
-	// when.
+	// Handle processes one entry. It is called concurrently for different cases, and must return soon after its context
+	// is done. An error that wraps [ErrRejected] is permanent, and the entry is not retried. Any other error parks the
+	// case. A [PostponedError] also sets the earliest time for the retry.
 	Handle func(context.Context, Delivery) error
-	// WantsEpochs says that Handle also gets each epoch that may have lost work, before any entry written in it.
+	// WantsEpochs means that Handle is also told when the district may have lost data, as in a restore from backup.
+	// That notice comes before any entry written afterwards. See Delivery.Epoch.
 	WantsEpochs bool
-	// ReadsPresent says that Handle acts on the case as it is now, whatever the entry. Such a
-	// subscription reads the past of a district that joins, and retries a parked case at each new entry. A success
-	// deletes the case's dead letter.
+	// ReadsPresent means that Handle acts on the case's current state, and uses the entry only as a trigger. A failed
+	// case may then succeed as soon as it changes, so each new entry causes an immediate retry. A success also deletes
+	// the record of any earlier rejection. If a district is relocated to this database, Handle gets its old entries
+	// too, so that it sees every case.
 	ReadsPresent bool
-	// IgnoresTimers says that it does not matter when Handle sees the entry of a timer. A virtual clock
-	// then need not stop at each timer for this subscription.
+	// IgnoresTimers means that Handle need not run at the moment when a timer fires. A virtual clock then need not stop
+	// at each timer for this subscription.
 	IgnoresTimers bool
 
 	pacer pacer
 	pool  handlerPool
 }
 
-// Delivery is one attempt, counted from 1, to handle a record of a district's log.
+// Delivery describes one attempt to deliver a journal entry to a subscription's handler. Attempts are numbered from 1.
 type Delivery struct {
 	store.Record
 	District string
 	Attempt  int
-	// Epoch is set if the delivery is of an epoch instead. The record then has only Seq, the epoch's number from 1.
+	// Epoch is set if the delivery reports a possible data loss, such as a restore, instead of an entry. Record then
+	// holds only Seq, which is the epoch's number, counting from 1.
 	Epoch *configlog.Epoch
-	// Abandon fails the attempt of a Handle that does not return, and goes on with the work of its goroutine.
-	// Handle must then never return; it may end that goroutine.
+	// Abandon gives up on a call to Handle that is stuck. It is called from another goroutine, where it records the
+	// attempt as failed and finishes the session's work on the case. The abandoned call to Handle must then never
+	// return, because that work would be done twice. It may call runtime.Goexit instead.
 	Abandon func(error)
 }

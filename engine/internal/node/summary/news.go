@@ -11,9 +11,14 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// announce calls b.flag if an open case has a finding that has arisen since its last entry.
+// announce calls b.flag if an open case has a new finding. A finding is a detected problem, such as a stall, and it is
+// new if it arose after the case's last entry. Event handlers see only entries, so b.flag must add one to tell them.
+//
+// The caller passes all the case's current findings, both old and new.
 func (b *builder) announce(ctx context.Context, c *pageCase, found []finding.Finding) error {
-	awaitsTimers := c.history.Case.Seq > c.file.Seq // their entries will have the case summarised again
+	// The history includes the entries of timers that are due but not yet stored. Do not flag a case that has such
+	// entries, because the case is summarised again once they are stored.
+	awaitsTimers := c.history.Case.Seq > c.file.Seq
 	if b.flag == nil || c.file.Ended() || awaitsTimers || !b.now.After(c.file.At) {
 		return nil
 	}
@@ -22,7 +27,8 @@ func (b *builder) announce(ctx context.Context, c *pageCase, found []finding.Fin
 		return err
 	}
 
-	// Release 0.4.0 flagged nothing. What its lists showed is no news, or an upgrade would announce every old stall.
+	// Release 0.4.0 did not announce findings. If it wrote the last entry, ignore the findings that the stored summary
+	// already lists. Otherwise an upgrade would announce every old stall.
 	if len(news) > 0 && c.entries[len(c.entries)-1].Rules == journal.FirstRulesEdition {
 		stored, err := b.store.Dependents(ctx, b.state.District, []uuid.UUID{c.id})
 		if err != nil {

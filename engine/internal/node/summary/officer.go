@@ -14,11 +14,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Officers returns who holds each open case of a district at now. It leaves out the cases without an officer, and the
-// confidential ones. It takes the officers from the summaries, and from the journals for the cases of
-// unsummarisedOrDue.
+// Officers returns the officer who is assigned to each open case in a district, keyed by case id. It is used to give a
+// case to the officer with the least work. Unassigned and confidential cases are omitted.
+//
+// It reads the stored case summaries where they are current. For cases with newer entries or due timers, it reads the
+// journals.
 func (s *Summariser) Officers(ctx context.Context, state *configlog.State, now time.Time) (map[uuid.UUID]string, error) {
-	// These come first. Otherwise a case could be summarised between the two reads, and keep its former officer.
+	// Find these cases before reading the summaries. Otherwise a case could be summarised between the two reads, and
+	// would keep its former officer.
 	behind, err := s.unsummarisedOrDue(ctx, state.District, now)
 	if err != nil {
 		return nil, err
@@ -41,8 +44,8 @@ func (s *Summariser) Officers(ctx context.Context, state *configlog.State, now t
 			return nil, err
 		}
 		for i, read := range cases {
-			// A damaged or missing case must not hold up the others, so its summary stands. For a case that has ended,
-			// officerAt returns "", which overrides the summary and is deleted below.
+			// If a case is damaged or missing, keep the officer from its summary. For an ended case, officerAt returns
+			// "", which overrides the summary and is deleted below.
 			if read.Err == nil && !read.Machine.Confidential {
 				officers[page[i]] = officerAt(state, read.LoadedCase, now)
 			}
@@ -53,9 +56,12 @@ func (s *Summariser) Officers(ctx context.Context, state *configlog.State, now t
 	return officers, nil
 }
 
-// unsummarisedOrDue returns the cases of [Summariser.Unsummarised] and those with a timer that is due, each once.
+// unsummarisedOrDue returns the cases in a district whose stored summaries may not show their current state. These are
+// the cases from [Summariser.Unsummarised], and the cases with a timer that is due but has not fired yet. The result
+// has no duplicates.
 func (s *Summariser) unsummarisedOrDue(ctx context.Context, district string, now time.Time) ([]uuid.UUID, error) {
-	// The due cases come first, because a sweep turns one that is due into one that is unsummarised.
+	// Read the due cases first. Firing a timer turns a due case into an unsummarised one, so the other order could miss
+	// the case.
 	var ids []uuid.UUID
 	var after store.PageKey
 	for more := true; more; {
@@ -78,8 +84,9 @@ func (s *Summariser) unsummarisedOrDue(ctx context.Context, district string, now
 	return store.Distinct(ids, len(ids)), nil
 }
 
-// officerAt returns the officer of a case once its due timers have fired, or "". If they cannot be decided, it returns
-// the officer of the last entry.
+// officerAt returns the officer who is assigned to a case at the given time, or "" if there is none. It fires any due
+// timers in memory first, because a timer can reassign or end the case. If that fails, it returns the officer as of the
+// last stored entry.
 func officerAt(state *configlog.State, loaded *txn.LoadedCase, now time.Time) string {
 	var due decider.Decision
 	if err := decider.DecideIn(loaded.Machine, state, state.Timeline, loaded.Case, nil, now, &due); err != nil {

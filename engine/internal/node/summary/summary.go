@@ -1,7 +1,12 @@
-// Package summary builds and counts summaries. A summary is a stored row with what lists and reports need of a case,
-// including its findings, so that they need not read its journal. It can always be built again from the journal.
+// Package summary builds and counts case summaries. A summary is a stored row with the facts that lists and reports
+// need about one case, including its findings, so that they need not read its journal. A summary can always be rebuilt
+// from the journal.
 //
-// The package writes nothing. Package scheduler decides when summaries are renewed, and stores them.
+// The scheduler calls this package to build summaries, and stores the results; the package itself writes nothing. Lists
+// and reports call it to count cases, and to find the summaries that are out of date.
+//
+// To renew a summary is to rebuild it although its case has no new entry, for example because time has passed. A
+// summary's edition is a number that identifies the program logic and the district calendar with which it was built.
 package summary
 
 import (
@@ -22,35 +27,39 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// RenewalInterval is the least time between two renewals of a district's summaries that no new entry has caused.
+// RenewalInterval is the minimum time between two refreshes of a district's summaries when the district has no new
+// entries.
 const RenewalInterval = 15 * time.Minute
 
-// EditionUpTo returns the highest edition that is possible with a register of that length,
-// without reading the register.
+// EditionUpTo returns the highest edition that this program can give a district's summaries, if the district's
+// configuration log has the given length. It does not read the log. See [record.SummaryEdition].
 func EditionUpTo(configLog int64) int64 { return record.LowestSummaryEdition | configLog }
 
-// Summariser builds and counts the summaries of one store. It is safe for concurrent use.
+// Summariser builds and counts case summaries, the stored rows that lists and reports read instead of journals. It is
+// safe for concurrent use.
 type Summariser struct {
 	store    store.Store
 	machines *catalogue.Machines
 	cases    *txn.Cases
 }
 
-// New returns the summariser of a store.
+// New returns a Summariser for the cases in a store.
 func New(s store.Store, machines *catalogue.Machines, cases *txn.Cases) *Summariser {
 	return &Summariser{store: s, machines: machines, cases: cases}
 }
 
-// Unsummarised returns the cases of a district that have entries after the summary cursor, or a summary that is
-// provisional or that an older program wrote, sorted by id. If the log has a gap after that cursor, it adds the damaged
-// cases. A query must read all these cases themselves.
+// Unsummarised returns the cases in a district whose stored summaries are missing or unreliable, sorted by id. Lists
+// and reports must read the journals of these cases instead.
+//
+// The result includes the cases with entries that have not been summarised yet, the cases known to be damaged, and the
+// cases whose summaries were written by an older release.
 func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, error) {
 	heads, err := s.store.Districts(ctx, district)
 	if err != nil {
 		return nil, err
 	}
 	var summarised, end int64
-	if len(heads) > 0 { // a district that does not exist has no head, and counts as having an empty log
+	if len(heads) > 0 { // an unknown district is treated as having an empty log
 		summarised = heads[0].Summarised
 		end = heads[0].Log
 	}
@@ -62,13 +71,13 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 			return nil, err
 		}
 		cases[rec.Case] = true
-		// An entry that was written after the head was read must not make up for one that is missing.
+		// Count only entries up to end, so that a newly written entry cannot hide a missing one.
 		if rec.Position <= end {
 			unseen--
 		}
 	}
 
-	// An entry that is lost leaves a gap in the log, which does not say whose it was, so all journals are checked.
+	// A gap in the log means that an entry was lost, but does not show from which case. So check all journals.
 	if unseen > 0 {
 		damaged, err := record.AllDamaged(ctx, s.store, district)
 		if err != nil {
@@ -79,8 +88,9 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 		}
 	}
 
-	// Summaries of an older program count as missing until a writer has renewed them. The zero time leaves out those
-	// that are merely due for renewal.
+	// Also include the placeholder summaries of damaged cases, and the summaries from an older release. Both have a
+	// version below EditionUpTo(0), the lowest that this release writes. The zero time excludes summaries that are
+	// merely due for a refresh.
 	outdated, err := s.store.Outdated(ctx, district, EditionUpTo(0), time.Time{}, math.MaxInt32)
 	for _, id := range outdated {
 		cases[id] = true
@@ -88,21 +98,29 @@ func (s *Summariser) Unsummarised(ctx context.Context, district string) ([]uuid.
 	return slices.SortedFunc(maps.Keys(cases), record.CompareIDs), err
 }
 
-// RenewedUpTo returns the position of the register that all of a district's summaries reflect. It is 0 as long as
-// summaries of an older program may remain.
+// RenewedUpTo returns the position in a district's configuration log up to which all its case summaries are up to date.
+// It returns 0 if some summaries may still be from an older release.
 func RenewedUpTo(head *store.District) int64 { return max(0, head.Renewed-EditionUpTo(0)) }
 
-// NeedsRenewal reports whether the head of a district shows summaries that may be out of date although their cases have
-// no new entry: because of the time, the register, the program's edition, or damage that may have been repaired.
+// NeedsRenewal reports whether any of a district's case summaries may be outdated for a reason other than a new entry.
+// The possible reasons are the passage of time, a configuration change, a program upgrade, and a damaged journal that
+// may since have been repaired.
+//
+// It does not read the store. The head parameter holds the district's log positions and the state of its summaries, as
+// the caller last read them.
 func NeedsRenewal(head *store.District, now time.Time) bool {
-	// A renewal leaves no summary below the register's edition. So once it has reached the end of the register, the
-	// lowest edition is the current one, unless it is below all of this program's.
+	// A summary is outdated if its version (edition) is below the current one. The current version depends on the
+	// configuration log, which is not read here. But if the summaries were rebuilt after the last configuration change,
+	// head.Edition, the lowest stored version, is the current one. The exception is a version below
+	// LowestSummaryEdition, which marks a damaged case or an older release.
 	edition := max(head.Edition, record.LowestSummaryEdition)
 	return RenewedUpTo(head) < head.ConfigLog || head.HasOutdated(edition, now)
 }
 
-// HasObsolete reports whether a log has summaries that an older program wrote. No audit can check those, so
-// their counts must not be shown.
+// HasObsolete reports whether a district still has case summaries that were written by an older release. An audit
+// cannot verify such summaries, so reports must not show counts that are based on them.
+//
+// If log.Renewed is positive, this release has already rebuilt all the summaries, and the store is not read.
 func (s *Summariser) HasObsolete(ctx context.Context, log cursor.Log) (bool, error) {
 	if log.Renewed > 0 {
 		return false, nil
@@ -111,8 +129,11 @@ func (s *Summariser) HasObsolete(ctx context.Context, log cursor.Log) (bool, err
 	return len(ids) > 0, err
 }
 
-// Count is [store.Summaries.Count] without the [store.Uncounted] cases, and without the confidential ones, whose
-// existence could otherwise be inferred from the totals. It groups by Found, which has the marks.
+// Count counts the cases in the given districts from their stored summaries, and returns the counts keyed by district.
+// The counts are grouped by outcome and by detected problems, such as stalls; see [store.Summaries.Count].
+//
+// It omits confidential cases, whose existence could otherwise be inferred from the totals. It also omits cases that
+// were cancelled as entered by mistake, if statistics exclude them; see [store.Uncounted].
 func (s *Summariser) Count(ctx context.Context, districts []string, now time.Time) (map[string][]store.Count, error) {
 	all, err := s.store.Count(ctx, districts, now, store.Grouping{Found: true})
 	for district, counts := range all {
@@ -121,8 +142,10 @@ func (s *Summariser) Count(ctx context.Context, districts []string, now time.Tim
 	return all, err
 }
 
-// Fresh builds the summaries of some distinct cases of a district from their journals, or of all if none is named. It
-// returns those that Count counts, and stores nothing.
+// Fresh computes up-to-date case summaries directly from the journals, without storing them. Reports use it when the
+// stored summaries are out of date. The ids must be distinct. If none are given, Fresh covers all the district's cases.
+//
+// The result omits the cases that statistics exclude, such as confidential cases; see [store.Group.IsShared].
 func (s *Summariser) Fresh(
 	ctx context.Context, state *configlog.State, now time.Time, ids ...uuid.UUID,
 ) ([]store.Summary, error) {

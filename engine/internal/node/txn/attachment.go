@@ -16,24 +16,26 @@ import (
 )
 
 const (
-	// AttachmentLifetime is how long an upload waits for the command that hands it in.
+	// AttachmentLifetime is how long after its upload a file can be submitted with a command.
 	AttachmentLifetime = 24 * time.Hour
-	// uploadCleanupInterval is how often unattached uploads are removed. It is also their grace
-	// period after AttachmentLifetime: a command decided in time is durable by then.
+	// uploadCleanupInterval is how often unused uploads are removed. It is also a grace period after
+	// AttachmentLifetime, which lets a command that was accepted just in time finish its commit.
 	uploadCleanupInterval = time.Hour
 )
 
-// AttachmentName returns the name under which the attachment with a commitment is stored.
+// AttachmentName returns the name under which an uploaded file is stored, given the file's commitment (the salted hash
+// that represents it in the journal).
 func AttachmentName(commitment journal.Commitment) string { return hex.EncodeToString(commitment[:]) }
 
-// KeepAttachments marks the attachments that an entry hands in as belonging to a case. If it is
-// interrupted, RemoveUnusedUploads attaches them later.
+// KeepAttachments marks the uploaded files that an entry submits as in use, so that they are not deleted as unused
+// uploads. Call it after the entry is committed. Failures are only logged, because [Cases.RemoveUnusedUploads] marks
+// any missed files later.
 func (cs *Cases) KeepAttachments(ctx context.Context, e *journal.Entry) {
 	if cs.attachments == nil || e.Kind == journal.Erased {
 		return
 	}
 
-	ctx = context.WithoutCancel(ctx) // the entry is durable even if the caller has given up
+	ctx = context.WithoutCancel(ctx) // the entry is committed, so continue even if the caller has given up
 	for _, file := range record.FilesOf(e.Documents) {
 		if err := cs.attachments.Attach(ctx, AttachmentName(file)); err != nil {
 			health.LogError(ctx, cs.log, "cannot store a submitted attachment", "", err)
@@ -41,7 +43,10 @@ func (cs *Cases) KeepAttachments(ctx context.Context, e *journal.Entry) {
 	}
 }
 
-// RemoveAttachments removes the [Cases.ErasedFiles] of an entry.
+// RemoveAttachments deletes uploaded files when personal data is erased from a case. The given entry records the
+// erasure, and lists the files. A file is kept if another case still uses it; see [Cases.ErasedFiles].
+//
+// The from parameter is the file storage. If it is nil, RemoveAttachments does nothing.
 func (cs *Cases) RemoveAttachments(
 	ctx context.Context, from store.Attachments, key store.Key, e *journal.Entry,
 ) error {
@@ -61,8 +66,9 @@ func (cs *Cases) RemoveAttachments(
 	return nil
 }
 
-// ErasedFiles returns the files that go with an Erased entry of a case. A file stays if it was handed in to another
-// case too, or if an ancestor uses it. A sibling can have it only through an ancestor.
+// ErasedFiles returns the uploaded files that must be deleted because of an Erased entry, which records the erasure of
+// personal data from a case. It omits files that were also submitted to another case, or that the case's parent or a
+// higher ancestor still uses. Siblings need no check, because they can share a file only through an ancestor.
 func (cs *Cases) ErasedFiles(ctx context.Context, key store.Key, e *journal.Entry) ([]journal.Commitment, error) {
 	named := record.FilesOf(e.Documents)
 	if len(named) == 0 {
@@ -86,12 +92,15 @@ func (cs *Cases) ErasedFiles(ctx context.Context, key store.Key, e *journal.Entr
 	return erased, nil
 }
 
-// filesOfAncestors returns the files that the ancestors of a case have not erased. Those include the files that came
-// with an answer, which no search finds there.
+// filesOfAncestors returns the uploaded files that are still used by a case's parent, its grandparent and so on. An
+// erasure of personal data in the child case must keep those files.
+//
+// The search in [Cases.isAttached] is not enough for this. A child can pass files to its parent with its answer, and
+// the search does not find those files in the parent.
 func (cs *Cases) filesOfAncestors(ctx context.Context, key store.Key) (files []journal.Commitment, err error) {
 	for {
 		journal, err := cs.ReadJournal(ctx, key)
-		if errors.Is(err, store.ErrNotFound) { // its district is in another database, with files of its own
+		if errors.Is(err, store.ErrNotFound) { // the case's district is in another database, which has its own files
 			return files, nil
 		}
 		if err != nil {
@@ -111,7 +120,8 @@ func (cs *Cases) filesOfAncestors(ctx context.Context, key store.Key) (files []j
 	}
 }
 
-// isAttached reports whether an attachment was handed in to a case other than except, in any district.
+// isAttached reports whether an uploaded file has been submitted to a case in any district. The except parameter names
+// one case to ignore, or is uuid.Nil to ignore none.
 func (cs *Cases) isAttached(ctx context.Context, attachment journal.Commitment, except uuid.UUID) (bool, error) {
 	districts, err := cs.store.Districts(ctx)
 	if err != nil {
@@ -120,7 +130,7 @@ func (cs *Cases) isAttached(ctx context.Context, attachment journal.Commitment, 
 
 	isOther := func(id uuid.UUID) bool { return id != except }
 	for _, district := range districts {
-		// Two results are enough, because at most one of them is except.
+		// Two results are enough, because at most one of them is the ignored case.
 		cases, err := cs.store.Search(ctx, district.Name, record.FileSearchText(attachment), 2)
 		if err != nil {
 			return false, err
@@ -132,9 +142,12 @@ func (cs *Cases) isAttached(ctx context.Context, attachment journal.Commitment, 
 	return false, nil
 }
 
-// RemoveUnusedUploads is the job that removes uploads that no command handed in, at most once in
-// uploadCleanupInterval. It reports a failure instead of returning it: no case depends on the cleanup, so
-// an unreachable attachment store must not make RunOnce fail.
+// RemoveUnusedUploads is a background job that deletes uploaded files that have expired without being submitted to a
+// case. It does the work at most once per uploadCleanupInterval.
+//
+// Its results are those that the scheduler expects of a job, but they are always false and nil. Failures go to the
+// health monitor instead. No case depends on the cleanup, so unreachable file storage must not make the engine's
+// background work return an error.
 func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error) {
 	now := cs.localNow()
 	last := cs.uploadsCleanedAt.Load()
@@ -142,7 +155,7 @@ func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error
 	if cs.attachments == nil || ranLately {
 		return false, nil
 	}
-	if _, err := cs.clock.Now(ctx); err != nil { // a clock that has jumped would expire every upload
+	if _, err := cs.clock.Now(ctx); err != nil { // a clock that has jumped ahead would make every upload seem expired
 		return false, nil
 	}
 	cs.uploadsCleanedAt.Store(&now)
@@ -155,7 +168,8 @@ func (cs *Cases) RemoveUnusedUploads(ctx context.Context) (again bool, err error
 	return false, nil
 }
 
-// removeUnattached removes expired uploads, but attaches those that a case turns out to have.
+// removeUnattached deletes the expired uploads that no case uses. If an expired upload was submitted to a case but
+// never marked as in use, removeUnattached marks it instead of deleting it.
 func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
 	expired, err := cs.attachments.Unattached(ctx, now.Add(-AttachmentLifetime-uploadCleanupInterval))
 	if err != nil {
@@ -163,7 +177,7 @@ func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
 	}
 
 	for _, name := range expired {
-		// Unattached lists only well-formed names, so each decodes to a whole commitment.
+		// Unattached returns only well-formed names, so each decodes to a full commitment.
 		commitment, err := hex.DecodeString(name)
 		if err != nil {
 			return err

@@ -12,37 +12,40 @@ import (
 )
 
 const (
-	// writtenGeneration is how many cases a generation of the write cache holds. At about 5 KB a case, the two
-	// generations take some 40 MB.
+	// writtenGeneration is the number of cases in one generation of the write cache. A case takes about 5 KB, so the
+	// two generations take about 40 MB.
 	writtenGeneration = 4096
-	// sharedPause is how long the cases of a district are not cached after another node has
-	// changed one of them. Each stale case would cost a failed commit.
+	// sharedPause is how long caching stops for a district after another node has changed one of its cases. While
+	// several nodes write to a district, each stale cached case would cost a failed commit.
 	sharedPause = time.Minute
 )
 
-// writtenCase is a case as this node wrote it last.
+// writtenCase is the cached state of a case after this node's latest commit to it.
 type writtenCase struct {
 	file   *casefile.Case
 	number store.Number
 	head   [32]byte // the hash of the last entry
 }
 
-// writeCache keeps the cases that this node wrote last, folded, so that the next command to a case needs
-// no read. A cached case may be stale. Only a commit detects that, so a decision that
-// commits nothing must be verified against the store.
+// writeCache caches the state of the cases that this node (engine instance) has recently written, so that the next
+// command on such a case needs no read from the store.
+//
+// A cached case is stale if another node has changed it, and only a commit detects that. A result that commits nothing,
+// such as a refusal, must therefore be verified against the store.
 type writeCache struct {
 	*cache.Recent[store.Key, writtenCase]
 
 	mu          sync.Mutex
-	sharedUntil map[string]time.Time // by district; see sharedPause
+	sharedUntil map[string]time.Time // by district, the time until which cases are not cached
 }
 
 func newWriteCache() *writeCache {
 	return &writeCache{Recent: cache.NewRecent[store.Key, writtenCase](writtenGeneration)}
 }
 
-// remember caches a committed case, unless it has ended and so is unlikely to change again, or markShared has paused
-// its district.
+// remember caches the state of a case that has just been committed. It evicts the case instead if the case has ended,
+// because it is then unlikely to change again. It also evicts the case if another node has recently been writing to the
+// district; see markShared.
 func (c *writeCache) remember(key store.Key, written writtenCase, now time.Time) {
 	c.mu.Lock()
 	isShared := now.Before(c.sharedUntil[key.District])
@@ -55,8 +58,8 @@ func (c *writeCache) remember(key store.Key, written writtenCase, now time.Time)
 	c.Put(key, written, 1)
 }
 
-// markShared stops caching the cases of a district for a while, because another node
-// has changed one of them.
+// markShared stops the caching of a district's cases for sharedPause. It is called when another node has changed one of
+// those cases, because further cached cases would probably become stale too.
 func (c *writeCache) markShared(district string, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -66,20 +69,21 @@ func (c *writeCache) markShared(district string, now time.Time) {
 	c.sharedUntil[district] = now.Add(sharedPause)
 }
 
-// caseLocks allows one transaction per case in this process. A second one would decide on
-// a case that is about to change, and would have to decide again.
+// caseLocks provides a lock for each case, so that this process runs only one transaction on a case at a time. Without
+// it, concurrent transactions would conflict and have to be retried.
 type caseLocks struct {
 	mu   sync.Mutex
 	held map[store.Key]*caseLock
 }
 
-// caseLock is the lock of one case. It exists only while it is held or waited for.
+// caseLock is the lock for one case. It exists only while a goroutine holds it or waits for it.
 type caseLock struct {
-	refs  int // the holder and the waiters
+	refs  int // the number of goroutines that hold or wait for the lock
 	token chan struct{}
 }
 
-// lock waits for the lock of a case, or for the end of ctx.
+// lock waits for the lock on a case, and returns the function that releases it. If ctx is done first, it returns an
+// error that wraps [store.ErrUnavailable].
 func (ls *caseLocks) lock(ctx context.Context, key store.Key) (unlock func(), err error) {
 	lock := ls.ref(key)
 	select {
@@ -94,7 +98,8 @@ func (ls *caseLocks) lock(ctx context.Context, key store.Key) (unlock func(), er
 	}
 }
 
-// ref returns the lock of a case, and keeps it in existence until unref is called.
+// ref returns the lock for a case, creating it if necessary, and increments its reference count. It does not acquire
+// the lock. The caller must call unref afterwards, so that an unused lock can be deleted.
 func (ls *caseLocks) ref(key store.Key) *caseLock {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()

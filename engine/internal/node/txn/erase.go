@@ -17,8 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Erase carries out an Erased entry in its case, and then in the case's descendants. It never changes a parent or a
-// sibling, whose values are not this case's to erase. Repeating it is safe.
+// Erase deletes the personal data that a committed Erased entry lists, first from the case itself and then from its
+// child cases at every depth. It never changes a parent or a sibling of the case. Erase is idempotent, so background
+// work can call it again to finish an interrupted erasure.
 func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	loaded, err := cs.ReadCase(ctx, key)
 	if err != nil {
@@ -28,8 +29,9 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *journal.Entry)
 		return err
 	}
 
-	// An ancestor's erasure reaches all descendants by name itself, as of its own time. The entry that records it here
-	// may be much later, and so takes only copies.
+	// If a person asked for this erasure, the descendants also lose their own values that have the same names. An entry
+	// written by the engine only passes on an ancestor's erasure, which has already dealt with those names. Such an
+	// entry may be written much later, so it erases only exact copies and spares newer values.
 	var names []string
 	if isOwn := entry.Actor != journal.Engine; isOwn {
 		for _, value := range entry.Documents {
@@ -39,21 +41,24 @@ func (cs *Cases) Erase(ctx context.Context, key store.Key, entry *journal.Entry)
 	return cs.eraseInChildren(ctx, loaded, entry, names)
 }
 
-// eraseInCase removes from one case the values and attachments that an Erased entry names, and the case's drafts.
+// eraseInCase carries out an erasure of personal data in one case, without its children. It deletes the personal values
+// and attachments that the given entry lists. It also deletes the drafts (unsent forms) that officers have saved for
+// the case.
 func (cs *Cases) eraseInCase(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	if err := cs.RemoveAttachments(ctx, cs.attachments, key, entry); err != nil {
 		return err
 	}
-	// A draft may quote any personal value, so all drafts of the case go. The overlay of a query, which delivers a
-	// pending erasure only in memory, refuses that write. The real delivery deletes them.
+	// Delete all the drafts, because any draft may quote a personal value. Ignore ErrReadOnly, which comes from a query
+	// that applies a pending erasure only in memory. The real erasure deletes the drafts later.
 	if err := kv.EraseCase(ctx, cs.store, key); err != nil && !errors.Is(err, store.ErrReadOnly) {
 		return err
 	}
 	return cs.EraseOwn(ctx, key, entry)
 }
 
-// eraseInChildren passes an erasure on to the descendants of a case, which has names for the erased values. A child
-// that fails holds up no other.
+// eraseInChildren applies an erasure of personal data to all descendants of the parent case. The names parameter lists
+// the values to erase, by their names in the parent. A failure in one child does not stop the others, and the errors
+// are joined.
 func (cs *Cases) eraseInChildren(
 	ctx context.Context, parent *LoadedCase, erasure *journal.Entry, names []string,
 ) error {
@@ -64,15 +69,19 @@ func (cs *Cases) eraseInChildren(
 	return errors.Join(failures...)
 }
 
+// eraseInChild applies an erasure of personal data to one child of the parent case, and then to the child's
+// descendants. The names parameter lists the values to erase, by their names in the parent.
 func (cs *Cases) eraseInChild(
 	ctx context.Context, parent *LoadedCase, ref *casefile.Child, erasure *journal.Entry, names []string,
 ) error {
-	if cs.configLogs.HasLeft(ctx, ref.District) { // its copy here is read-only
+	// Skip a district that was relocated to another database, because its copy here is read-only.
+	if cs.configLogs.HasLeft(ctx, ref.District) {
 		return nil
 	}
 	key := record.CaseKey(ref.District, ref.ID)
 	child, err := cs.ReadCase(ctx, key)
-	if errors.Is(err, store.ErrNotFound) { // if it is opened later, it gets only what its parent still has
+	// The child is not opened yet. When it is opened, it will inherit only the values that its parent still has.
+	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	}
 	if err != nil {
@@ -85,7 +94,7 @@ func (cs *Cases) eraseInChild(
 		return err
 	}
 
-	// The child's own journal records the erasure before the values go.
+	// Record the erasure in the child's own journal before deleting the values.
 	if len(values) > 0 {
 		cmd := &decider.Command{Event: journal.EventErase, Actor: journal.Engine, Documents: values}
 		if err := cs.Send(ctx, key, cmd, erasure.At, nil); err != nil {
@@ -98,12 +107,19 @@ func (cs *Cases) eraseInChild(
 	return cs.eraseInChildren(ctx, child, erasure, names)
 }
 
-// namesInChild translates the names of a parent's values into those that they have in a child.
+// namesInChild converts the names of a parent case's fields and documents to the names that the same values have in a
+// child case. An erasure of personal data uses the result to find the values in the child. Names with no counterpart in
+// the child are dropped.
+//
+// The ref parameter is the parent's record of the child. The parent's procedure declares which values go to the child
+// (With), and which come back from it (Returns).
 func namesInChild(parent, child *procedure.Machine, ref *casefile.Child, names []string) (translated []string) {
 	switch {
-	case child.Confidential && !parent.Confidential: // whoever erases may be the subject of its notes
+	// Do not erase by name in a confidential child of a case that is not confidential. The person who erases may be the
+	// subject of the child's notes.
+	case child.Confidential && !parent.Confidential:
 		return nil
-	case ref.IsSteps || ref.IsAdvisory(): // these have the fields and documents of the parent
+	case ref.IsSteps || ref.IsAdvisory(): // these kinds of child use the parent's own fields and documents
 		return names
 	}
 
@@ -130,8 +146,11 @@ func namesInChild(parent, child *procedure.Machine, ref *casefile.Child, names [
 	return translated
 }
 
-// valuesToErase returns what an ancestor's erasure removes from a case, with the files: the copies of the erased
-// values, and the values with the given names.
+// valuesToErase lists the personal values that a child case must lose because of an erasure in one of its ancestors.
+// The key identifies the child, and the erasure parameter is the ancestor's entry that records the erasure.
+//
+// The child loses every copy of an erased value. It also loses its own values with the given names, unless they were
+// written after the erasure. Each result also lists the value's attached files.
 func (cs *Cases) valuesToErase(
 	ctx context.Context, key store.Key, erasure *journal.Entry, names []string,
 ) ([]journal.Document, error) {
@@ -144,7 +163,8 @@ func (cs *Cases) valuesToErase(
 		return nil, err
 	}
 
-	// An erasure may be delivered again at any time, and must not then take what was written after it.
+	// Find the last entry that is not later than the erasure. The erasure may be delivered again at any time, and must
+	// not then delete values that were written after it.
 	var lastSeq int64
 	files := map[journal.Commitment]journal.Files{}
 	for _, entry := range caseJournal.Entries {
@@ -163,7 +183,8 @@ func (cs *Cases) valuesToErase(
 		}
 	}
 
-	// A store erases all values of a name up to some entry, and the journal must record each one that is gone.
+	// The store erases all values of a name up to a given entry. List every such value, because the journal must record
+	// each value that is deleted.
 	var values []journal.Document
 	for _, value := range private {
 		if value.Seq <= max(lastSeq, lastCopy) && slices.Contains(erased, value.Name) {
@@ -174,20 +195,25 @@ func (cs *Cases) valuesToErase(
 	return values, nil
 }
 
-// EraseOwn removes the private values of a case to which an Erased entry commits, with the earlier ones of the same
-// names. It spares later ones, which officers can write before an interrupted erasure is completed.
+// EraseOwn deletes personal values from one case. The given entry records the erasure, and lists the values. EraseOwn
+// does not touch attachments or child cases.
+//
+// A field or document can have had several values over time, and its earlier values are deleted too. Later values are
+// kept, because officers may enter new values before an interrupted erasure is completed.
 func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *journal.Entry) error {
 	private, err := store.PrivateOf(ctx, cs.store, key.District, key.Case)
 	if err != nil {
 		return err
 	}
 
-	// Nothing is left if the erasure is repeated. Without names, the store would erase all values of the case.
+	// On a repeated erasure no values are left. Return early, because the store treats an empty list of names as all
+	// values of the case.
 	names, lastSeq := namesErasedBy(entry, private)
 	if len(names) == 0 {
 		return nil
 	}
-	// The handle is derived from the applicant's id, and would still link the case to that person's other cases.
+	// Erase the handle (the value by which an applicant's cases are found) with the applicant's id. The handle is
+	// derived from that id, and would still link the case to the person's other cases.
 	if slices.Contains(names, record.ApplicantName) {
 		names = append(names, store.HandleName)
 	}
@@ -196,8 +222,9 @@ func (cs *Cases) EraseOwn(ctx context.Context, key store.Key, entry *journal.Ent
 	return err
 }
 
-// namesErasedBy returns the distinct names of those private values to which an Erased entry commits, and the Seq of
-// the last.
+// namesErasedBy matches the salted hashes in an Erased entry against a case's stored personal values. It returns the
+// distinct names of the matching values, sorted, and the highest Seq among those values. If no value matches, names is
+// empty.
 func namesErasedBy(entry *journal.Entry, private []store.PrivateValue) (names []string, lastSeq int64) {
 	for _, value := range private {
 		commitment := record.Commitment(value.Salt, value.Value)
@@ -211,11 +238,13 @@ func namesErasedBy(entry *journal.Entry, private []store.PrivateValue) (names []
 	return slices.Compact(names), lastSeq
 }
 
-// DraftName returns the name of an item of [kv.Draft].
+// DraftName returns the name under which an officer's draft (an unsent form) for an event of a case is stored in
+// [kv.Draft]. The format is "case-id/officer/event".
 func DraftName(id uuid.UUID, officer, event string) string {
 	return id.String() + "/" + Segment(officer) + "/" + event
 }
 
-// Segment writes an officer's id for a name whose parts are joined by slashes, so that no officer
-// can spell a name of another. An id has no space.
+// Segment escapes an officer's id for use as one part of a slash-separated name, by replacing each slash with a space.
+// This keeps one officer from forming a name that belongs to another. The result is unambiguous, because ids contain no
+// spaces.
 func Segment(officer string) string { return strings.ReplaceAll(officer, "/", " ") }

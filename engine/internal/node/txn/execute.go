@@ -14,9 +14,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Execute runs a transaction for the node's own work: the command of a message between cases or, if cmd is nil,
-// whatever is due from timers and from changes of the register. inherited are the sender's private values; those to
-// which the command's entry commits are stored with it.
+// Execute loads a case, fires its due timers, applies cmd and commits the result, retrying if another writer
+// interferes. Background work uses it, for example to deliver a message from a parent case to its child. If cmd is nil,
+// Execute commits only what is due from timers and from changes to the district's configuration.
+//
+// Personal values are stored outside the journal, separately for each case. If cmd comes from another case, the caller
+// passes that case's personal values as the last argument. Execute stores a copy of each value that the new entry
+// refers to.
 func (cs *Cases) Execute(
 	ctx context.Context, target Target, cmd *decider.Command, inherited []store.PrivateValue,
 ) (Result, error) {
@@ -26,7 +30,8 @@ func (cs *Cases) Execute(
 	}
 	defer tx.Close()
 
-	// After a stale decision, Commit loads the case again and reports not done. It fails if that happens too often.
+	// If the decision used stale data, Commit reloads the case and returns false. The loop ends, because Commit returns
+	// an error after too many reloads.
 	for {
 		if err := tx.MarkUnchanged(ctx, cmd, inherited); err != nil {
 			return Result{}, err
@@ -42,18 +47,23 @@ func (cs *Cases) Execute(
 	}
 }
 
-// FireTimers commits whatever is due in one case at or before now.
+// FireTimers brings one case up to date by committing the entries that are due at or before now, such as the expiry of
+// a timer.
 func (cs *Cases) FireTimers(ctx context.Context, k store.Key, now time.Time) (Result, error) {
 	return cs.Execute(ctx, Target{Key: k, At: now}, nil, nil)
 }
 
-// Send executes the command of a message on its recipient, not before the instant sentAt. It ignores a refusal, as of
-// a message that no longer applies, because the sender could do nothing about it.
+// Send delivers a command from one case to a related case, for example to tell a parent that its child has ended. The
+// command takes effect no earlier than sentAt. The last argument holds the sending case's personal values. The
+// recipient gets a copy of each value that its new entry refers to.
+//
+// The recipient may refuse the command, for example because the command no longer applies. Send then returns nil,
+// because the sender could do nothing about it.
 func (cs *Cases) Send(
 	ctx context.Context, to store.Key, cmd *decider.Command, sentAt time.Time, inherited []store.PrivateValue,
 ) error {
-	// A message normally takes effect when it is delivered. With instant delivery, as in a projection, it takes effect
-	// when it was sent.
+	// The command takes effect now, when it is delivered. The exception is a read-only query, which delivers pending
+	// commands in memory (instantDelivery) and dates them when they were sent.
 	at := sentAt
 	if !cs.instantDelivery {
 		now, err := cs.clock.Now(ctx)
@@ -64,8 +74,8 @@ func (cs *Cases) Send(
 	}
 
 	_, err := cs.Execute(ctx, Target{Key: to, At: at}, cmd, inherited)
-	// The recipient does not know the sender, as when a restore has lost a parent's request for a child in another
-	// district. Sending the message again would not help, and its failure would hold up the sender's later messages.
+	// The recipient has no record of the sender, as when a restore has lost a parent's request for a child in another
+	// district. Drop the message, because retrying would not help and would block the sender's later messages.
 	if errors.Is(err, decider.ErrNotRelated) {
 		cs.log.ErrorContext(ctx, "dropped a message between unrelated cases",
 			"district", to.District, "case", to.Case.String(), "error", err)
@@ -74,8 +84,11 @@ func (cs *Cases) Send(
 	return err
 }
 
-// committedTo returns those of values to which an entry commits, under the names that they have in the entry. It skips
-// a commitment whose value is missing, as after an erasure. entry may be nil, as for a sweep or a refused command.
+// committedTo selects the personal values that must be stored with a new entry. An entry does not contain personal
+// values, but only a salted hash (commitment) of each. So committedTo returns the given values whose hashes appear in
+// the entry. Each result is renamed to the name that the entry uses for it.
+//
+// A hash with no matching value is skipped, since the value may have been erased. If entry is nil, the result is nil.
 func committedTo(entry *journal.Entry, values []store.PrivateValue) []store.PrivateValue {
 	if entry == nil {
 		return nil
@@ -92,14 +105,16 @@ func committedTo(entry *journal.Entry, values []store.PrivateValue) []store.Priv
 	}
 
 	for _, field := range entry.Data {
-		if !field.Commitment.IsZero() { // a field that is not personal has its value in the entry itself
+		if !field.Commitment.IsZero() { // a non-personal field has no hash, because the entry holds its value
 			add(field.Name, field.Commitment)
 		}
 	}
 	for _, document := range entry.Documents {
 		add(document.Name, document.Commitment)
 	}
-	if entry.OpensSuccessor() { // unlike a child, it has no parent that keeps these for it
+	// A case that is opened by a transfer also needs its own copy of the applicant's identity, and of the descriptions
+	// of any extra documents. A child case does not, because its parent stores those values.
+	if entry.OpensSuccessor() {
 		for _, extra := range entry.ExtraDocuments {
 			add(record.ExtraDocumentWords(extra.Name), extra.Commitment)
 		}

@@ -9,7 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CheckJoin returns an error that says why the store cannot run Target.InTx, or nil.
+// CheckJoin returns nil if the store can run a caller's own SQL in the same database transaction as a command; see
+// Target.InTx. Otherwise the error says why the store cannot.
 func (cs *Cases) CheckJoin() error {
 	if joiner, ok := cs.store.(store.Joiner); ok {
 		return joiner.CheckJoin()
@@ -17,8 +18,10 @@ func (cs *Cases) CheckJoin() error {
 	return errors.New("the store has no SQL transactions")
 }
 
-// send commits a change. An accepted command with a function of the program gets a transaction of its own, and every
-// other change joins a batch. It returns the reason of an outcome of [store.Failed] as its error.
+// send commits a change to the store. If the outcome is [store.Failed], send returns the reason as an error.
+//
+// The caller of a command may supply SQL of its own to run with it (Target.InTx). If such a command was accepted, the
+// change gets a database transaction of its own. Any other change can be batched with those of concurrent callers.
 func (tx *Txn) send(ctx context.Context, change store.Change) (store.Outcome, error) {
 	isAccepted := tx.rejected == nil && tx.Result.Entry != nil
 	if isAccepted && tx.target.InTx != nil {
@@ -27,13 +30,14 @@ func (tx *Txn) send(ctx context.Context, change store.Change) (store.Outcome, er
 	return tx.cases.committer.Commit(ctx, change)
 }
 
-// sendJoined commits a change in one transaction with Target.InTx.
+// sendJoined commits a change and runs the caller's Target.InTx function in the same database transaction, so that both
+// take effect or neither does.
 func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outcome, error) {
 	cases := tx.cases
 	inTx := tx.target.InTx
 
-	// A function that hangs, perhaps on this very lock, must not keep the case. So the case is
-	// unlocked when the function's context ends, and Close must not unlock it a second time.
+	// Unlock the case as soon as the function's context ends, because a function that hangs, perhaps on this very lock,
+	// must not block the case forever. OnceFunc keeps Close from unlocking a second time.
 	unlock := sync.OnceFunc(tx.unlock)
 	tx.unlock = unlock
 	outcome, err := cases.store.(store.Joiner).CommitWith(ctx, change, func(ctx context.Context, sqlTx *sql.Tx) error {
@@ -41,13 +45,13 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 		defer cancelUnlock()
 		return inTx(ctx, sqlTx)
 	})
-	// A failure of the program's function says nothing about the store, so the health monitor is not told of it.
+	// Do not report a failure of the caller's function to the health monitor, because it says nothing about the store.
 	if _, programFailed := errors.AsType[*store.ProgramError](outcome.Err); programFailed {
 		return tx.replayOrFail(ctx, &change, outcome)
 	}
 
-	// This commit bypasses the committer, which reports all others. If the caller has given up,
-	// the result says nothing about the store.
+	// Report the commit to the health monitor here, because it bypassed the committer, which normally does that. If the
+	// caller has cancelled, the result says nothing about the store.
 	if ctx.Err() == nil {
 		endCommit := cases.health.BeginCommit([]store.Change{change})
 		endCommit(err)
@@ -58,8 +62,10 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 	return outcome, outcome.Err
 }
 
-// replayOrFail returns the outcome of a change for which Target.InTx has failed. If the command was accepted before,
-// the function may have failed on the rows that it wrote that first time, so the outcome is a replay.
+// replayOrFail handles a commit that failed because the caller's own SQL (Target.InTx) returned an error. If the
+// command is a retry of one that already succeeded, that SQL may merely have collided with the rows that it wrote the
+// first time. replayOrFail then returns [store.Replayed] with the original entry. Otherwise it returns the failed
+// outcome and its error.
 func (tx *Txn) replayOrFail(ctx context.Context, change *store.Change, failed store.Outcome) (store.Outcome, error) {
 	first, err := tx.cases.store.Command(ctx, change.Row.District, change.Command())
 	if errors.Is(err, store.ErrNotFound) {

@@ -13,8 +13,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Peek returns the empty case that a target would open, with its procedure and the calendar
-// in force.
+// Peek returns the procedure version and calendar that a new case would get if it were opened. Callers use it to
+// prepare an opening, for example to show the form. The target describes the new case, and target.Open must be set.
+//
+// Peek refreshes the district's configuration first, and does not lock or create the case.
 func (cs *Cases) Peek(ctx context.Context, target Target) (*LoadedCase, error) {
 	reg, err := cs.configLogs.Refresh(ctx, target.District)
 	if err != nil {
@@ -23,9 +25,9 @@ func (cs *Cases) Peek(ctx context.Context, target Target) (*LoadedCase, error) {
 	return cs.newCase(ctx, &target, reg)
 }
 
-// load returns the case of a target. Unless mustRead is set it avoids the store where it can: it trusts the cache, and
-// assumes that a case to be opened does not exist. A wrong guess does no harm, because Txn.Commit detects it and loads
-// again with mustRead.
+// load returns the target case, ready for deciding a command. If mustRead is false, load avoids reading the case from
+// the store where it can: it trusts the cache, and assumes that a case being opened does not exist yet. A wrong guess
+// is harmless, because [Txn.Commit] detects it and loads again with mustRead set.
 func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*LoadedCase, error) {
 	reg, err := cs.configLogs.Get(ctx, target.District)
 	if err != nil {
@@ -41,7 +43,7 @@ func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*Load
 		}
 	}
 
-	// A case to be opened may turn out to exist, as when an opening is retried. It is then loaded like any other.
+	// A case being opened may already exist, as when the opening is a retry. It is then loaded like any other case.
 	loaded, err := cs.ReadCase(ctx, target.Key)
 	if target.Open != nil && errors.Is(err, store.ErrNotFound) {
 		loaded, err = cs.newCase(ctx, target, reg)
@@ -55,7 +57,8 @@ func (cs *Cases) load(ctx context.Context, target *Target, mustRead bool) (*Load
 	return loaded, nil
 }
 
-// cachedCase returns the case of a target as this node wrote it last.
+// cachedCase builds a LoadedCase from the state that this node cached when it last committed to the case, adding the
+// procedure and calendar. The result may be stale if another node has changed the case since.
 func (cs *Cases) cachedCase(
 	ctx context.Context, target *Target, reg *configlog.State, written writtenCase,
 ) (*LoadedCase, error) {
@@ -77,9 +80,13 @@ func (cs *Cases) cachedCase(
 	return loaded, nil
 }
 
-// addCalendar gives an existing case its calendar, and a register that has that calendar.
+// addCalendar sets loaded.Calendar to the calendar version that an existing case uses, and sets loaded.configLog to the
+// district's configuration.
+//
+// The reg parameter is the configuration as last read. If it lacks the case's calendar version, addCalendar reads the
+// configuration again. If the version is still missing, the case is reported as corrupt.
 func (cs *Cases) addCalendar(ctx context.Context, key store.Key, loaded *LoadedCase, reg *configlog.State) (err error) {
-	// The node that wrote the case may have seen more of the register than this one.
+	// The node that wrote the case may have seen a newer configuration than this node has.
 	version := loaded.Case.Calendar
 	if reg.Calendar(version) == nil {
 		reg, err = cs.configLogs.Refresh(ctx, key.District)
@@ -97,11 +104,16 @@ func (cs *Cases) addCalendar(ctx context.Context, key store.Key, loaded *LoadedC
 	return nil
 }
 
-// newCase returns target.Open with its procedure version and the calendar in force. It may move target.At forward.
+// newCase prepares a case that is about to be opened. It returns a copy of the empty case in target.Open, with its
+// calendar and procedure version. Both are those in force at target.At, unless target.Version names a version. The reg
+// parameter is the district's configuration as last read.
+//
+// If the database has been restored since target.At, newCase may move target.At to just after the restore. That keeps
+// the new case from getting the number of a case that was lost.
 func (cs *Cases) newCase(ctx context.Context, target *Target, reg *configlog.State) (_ *LoadedCase, err error) {
 	now := directory.AfterLastRecord(reg, target.At)
 	version := cmp.Or(target.Version, reg.Timeline.At(now).Version(target.Procedure))
-	if version == 0 { // perhaps the procedure was recorded since the register was read
+	if version == 0 { // the procedure may have been adopted since reg was read
 		reg, err = cs.configLogs.Refresh(ctx, target.District)
 		if err != nil {
 			return nil, err
@@ -110,10 +122,9 @@ func (cs *Cases) newCase(ctx context.Context, target *Target, reg *configlog.Sta
 		version = reg.Timeline.At(now).Version(target.Procedure)
 	}
 
-	// An epoch begins at a break in the district's history, such as a restore. Without one, epochBegan is zero.
-	// A case that was asked for before an epoch began must get a number of that epoch, or it could repeat a lost one.
-	// The series depends on the instant, so the opening moves to just after the epoch began. A child that brings its
-	// number in the target is not affected.
+	// An epoch begins at a break in the district's history, such as a restore; epochBegan is zero if there has been
+	// none. A case's number depends on the epoch in which it is opened, so move the opening into the current epoch. A
+	// child case already has its number in target.Number, and is not affected.
 	epochBegan := reg.Epoch().At
 	needsNumber := target.Number.Count == 0
 	predatesEpoch := !epochBegan.IsZero() && !now.After(epochBegan)
@@ -123,7 +134,7 @@ func (cs *Cases) newCase(ctx context.Context, target *Target, reg *configlog.Sta
 	}
 
 	cal := reg.CalendarAt(now)
-	if cal == nil { // the instant precedes the district's first calendar, so the district did not exist yet
+	if cal == nil { // the time is before the district's first calendar, so the district did not exist yet
 		return nil, fmt.Errorf("%q had no calendar at %s: %w", target.District, now, directory.ErrNoDistrict)
 	}
 	if version == 0 {

@@ -12,24 +12,26 @@ import (
 )
 
 const (
-	// MinLongJournal is the number of entries from which a journal is kept. An ordinary case has fewer than 25.
+	// MinLongJournal is the number of entries at which a journal counts as long, and is cached. An ordinary case has
+	// fewer than 25 entries.
 	MinLongJournal = 64
-	// longGeneration is how many entries a generation of long journals holds. At about 2 KB an entry, the two
-	// generations take some 40 MB.
+	// longGeneration is the number of entries in each of the two generations of the cache of long journals. At about 2
+	// KB per entry, the whole cache takes about 40 MB.
 	longGeneration = 10_000
 )
 
-// longJournals is a store that keeps the long journals which it has loaded, both as records and folded. When such a
-// case is loaded again, only its row and its new entries are read. Otherwise one case with a thousand entries would
-// cost every list that contains it several times as much as all its other cases.
+// longJournals wraps a store with a cache of journals that have at least [MinLongJournal] entries. When a cached case
+// is loaded again, only its database row and its new entries are read. Without the cache, one case with a thousand
+// entries would cost several times as much as all the other cases in a list.
 //
-// A journal only grows, so what is kept stays true until the store is rolled back, and the node then clears it.
+// Journals are append-only, so cached entries stay valid unless the database is rolled back. The node clears the cache
+// when that happens.
 type longJournals struct {
 	store.Store
 	kept *cache.Recent[store.Key, *longJournal]
 }
 
-// longJournal is a journal that was folded without an error.
+// longJournal is one cached journal: its stored records, and the result of decoding and replaying them.
 type longJournal struct {
 	records []store.Record
 	folded  *record.Journal
@@ -39,8 +41,9 @@ func newLongJournals(s store.Store) *longJournals {
 	return &longJournals{Store: s, kept: cache.NewRecent[store.Key, *longJournal](longGeneration)}
 }
 
-// Load implements [store.Cases]. Of the cases whose journals are kept, it reads the rows and any new entries. It loads
-// the others whole, and also those for which loadKept finds the kept journal of no use.
+// Load implements [store.Cases]. For a case with a cached journal, Load reads only the case's database row and any new
+// entries. Other cases are read in full, as is a case whose cached journal no longer matches the store. Long journals
+// are then added to the cache.
 func (s *longJournals) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
 	all := make([]store.Loaded, len(keys))
 	if err := s.loadKept(ctx, keys, all); err != nil {
@@ -62,7 +65,7 @@ func (s *longJournals) Load(ctx context.Context, keys []store.Key) ([]store.Load
 		}
 	}
 
-	// loaded is in the order of unknown, so each case that still lacks its journal takes the next.
+	// loaded is in the same order as unknown, so give its next element to each case that still lacks a journal.
 	for i, key := range keys {
 		if all[i].Journal == nil {
 			all[i] = loaded[0]
@@ -73,8 +76,12 @@ func (s *longJournals) Load(ctx context.Context, keys []store.Key) ([]store.Load
 	return all, nil
 }
 
-// loadKept fills in all[i] for the keys whose journal is kept. Journal stays nil if the stored journal does not
-// continue the kept one. On damage it stops without an error. Load reads whole every case whose Journal is still nil.
+// loadKept loads those of the given cases whose journals are cached, reading only their new entries from the store. It
+// puts the result for keys[i] in all[i].
+//
+// It leaves all[i].Journal nil if the case is not cached, or if its cached journal no longer matches the store. The
+// caller must read those cases in full. If the store reports corruption, loadKept stops early without an error. The
+// caller's full read then shows which case is corrupt.
 func (s *longJournals) loadKept(ctx context.Context, keys []store.Key, all []store.Loaded) error {
 	var keptKeys []store.Key
 	var places []int
@@ -104,7 +111,8 @@ func (s *longJournals) loadKept(ctx context.Context, keys []store.Key, all []sto
 	return nil
 }
 
-// ignoreDamage returns nil for store.ErrCorrupt. The cases that are then loaded whole show which of them is damaged.
+// ignoreDamage returns nil if err is store.ErrCorrupt, and err otherwise. It is used when a read that only updates
+// cached journals fails. The cases are then read again without the cache, which shows which of them is corrupt.
 func ignoreDamage(err error) error {
 	if errors.Is(err, store.ErrCorrupt) {
 		return nil
@@ -112,10 +120,12 @@ func ignoreDamage(err error) error {
 	return err
 }
 
-// extend returns the journal of a row, from a kept one and the entries that follow it. It returns nil if the stored
-// journal does not continue the kept one, as after a rollback that the node has not noticed yet.
+// extend brings a cached journal up to date. It returns the cached records followed by any newer records in the store,
+// up to row.Seq. It returns nil if the stored journal does not continue the cached journal, as after a database
+// rollback that the node has not noticed yet.
 func (s *longJournals) extend(ctx context.Context, kept *longJournal, row *store.Row) ([]store.Record, error) {
-	// This is the test by which a commit recognises an unchanged case.
+	// The case is unchanged if its last entry has the same sequence number and time. A commit detects changes in the
+	// same way.
 	last := kept.folded.Case
 	if row.Seq == last.Seq && row.At.Equal(last.At) {
 		return kept.records, nil
@@ -126,28 +136,30 @@ func (s *longJournals) extend(ctx context.Context, kept *longJournal, row *store
 		if err != nil {
 			return nil, err
 		}
-		if rec.Seq > row.Seq { // it was written after the row was read
+		if rec.Seq > row.Seq { // written after the row was read
 			break
 		}
 		later = append(later, rec)
 	}
-	// The row has changed, but no entry follows the kept ones. So the journal was cut back or replaced.
+	// The row has changed, but there are no new entries, so the journal was truncated or replaced.
 	if len(later) == 0 {
 		return nil, nil
 	}
 
 	prev, _, err := journal.DecodeEntry(later[0].Bytes)
-	if err != nil { // loading the whole journal will name the damage
+	if err != nil { // the caller's full read will report the corruption
 		return nil, nil
 	}
-	// Each entry has the hash of the one before. Another hash means that the kept entries were replaced.
+	// Each entry holds the hash of the previous entry. A mismatch means that the cached entries were replaced in the
+	// store.
 	if prev != kept.folded.Head {
 		return nil, nil
 	}
 	return slices.Concat(kept.records, later), nil
 }
 
-// keep keeps a sound journal that is long or was kept before, and drops what was kept of one that cannot be folded.
+// keep caches a journal that was just loaded, if it has at least [MinLongJournal] entries or is cached already. If the
+// journal cannot be replayed, keep removes it from the cache instead.
 func (s *longJournals) keep(key store.Key, stored *store.Loaded) {
 	earlier := s.folded(key)
 	if earlier == nil && len(stored.Journal) < MinLongJournal {
@@ -155,14 +167,14 @@ func (s *longJournals) keep(key store.Key, stored *store.Loaded) {
 	}
 
 	folded, err := record.Resume(earlier, stored)
-	if err != nil { // whoever folds the case gets this error
+	if err != nil { // no need to report it, because Load's caller replays the journal too and gets the same error
 		s.kept.Delete(key)
 		return
 	}
 	s.kept.Put(key, &longJournal{records: slices.Clip(stored.Journal), folded: folded}, len(stored.Journal))
 }
 
-// folded returns the fold of a kept journal, or nil.
+// folded returns the replayed form of a case's cached journal, or nil if the journal is not cached.
 func (s *longJournals) folded(key store.Key) *record.Journal {
 	if kept, ok := s.kept.Get(key); ok {
 		return kept.folded

@@ -24,41 +24,45 @@ import (
 )
 
 const (
-	// PageSize is the most cases that are loaded at a time.
+	// PageSize is the maximum number of cases to load in one call.
 	PageSize = 500
-	// PageWithRelatives is how many cases a query must be able to keep, so that it reads each of them once: a page, and
-	// as many parents and children again.
+	// PageWithRelatives is the number of cases that a query must be able to cache to avoid reading any case twice. It
+	// allows for one page of cases and an equal number of their parents and children.
 	PageWithRelatives = 2 * PageSize
 )
 
-// LoadedCase is a case with everything that a decision about it reads. Caches share its Case, which must not be
-// changed.
+// LoadedCase is a case together with what is needed to decide a command for it, such as its procedure and calendar. The
+// Case field is shared with caches, and must not be modified.
 type LoadedCase struct {
 	Case    *casefile.Case
 	Machine *procedure.Machine
 	Number  store.Number
-	// Calendar is set only by Load and Peek, as are register, fromStore and fromCache.
+	// Calendar is set only when the case is loaded for a [Txn] or by [Cases.Peek]. The same holds for configLog,
+	// fromStore and fromCache.
 	Calendar *calendar.Calendar
 
-	head      [32]byte    // hash of the last entry; zero before the opening
-	etag      record.ETag // as in record.Journal; zero for a case from the cache, which serves only a decision
+	head [32]byte // hash of the last entry; zero if the case is not opened yet
+	// etag identifies the last entry. It is zero if fromCache is set, because such a case is used only to decide a
+	// command.
+	etag      record.ETag
 	configLog *configlog.State
-	fromStore bool // the case was read for this decision, so it is not stale
-	fromCache bool // the case is the one that this node wrote last
+	fromStore bool // the store was read for this transaction
+	fromCache bool // the case is as this node last committed it, and may be stale
 }
 
-// Read is what reading one case of several has found.
+// Read is the result of reading one case in a batch. It has its own error, so that one bad case does not fail the
+// batch.
 type Read struct {
-	// LoadedCase is nil if there is an Err.
+	// LoadedCase is nil if Err is set.
 	*LoadedCase
-	// Row is zero if the case does not exist.
+	// Row is the case's database row. It is zero if the case does not exist.
 	Row store.Row
-	// Err is store.ErrNotFound if the case does not exist, and store.ErrCorrupt if it is damaged.
+	// Err is store.ErrNotFound if the case does not exist, and store.ErrCorrupt if the case is corrupt.
 	Err error
 }
 
-// ReadCase reads a case from the store. It returns store.ErrNotFound if there is none, and store.ErrCorrupt if its
-// journal cannot be folded.
+// ReadCase reads a case's journal from the store, and replays it to get the case's current state. It returns
+// store.ErrNotFound if the case does not exist, and store.ErrCorrupt if the journal cannot be replayed.
 func (cs *Cases) ReadCase(ctx context.Context, key store.Key) (*LoadedCase, error) {
 	stored, err := cs.loadOne(ctx, key)
 	if err != nil {
@@ -67,10 +71,11 @@ func (cs *Cases) ReadCase(ctx context.Context, key store.Key) (*LoadedCase, erro
 	return cs.caseOf(ctx, key, &stored)
 }
 
-// ReadCases returns case i for key i, with at most one load for each district. A case that is missing or damaged does
-// not fail the call. The keys must be distinct, and at most [PageSize].
+// ReadCases reads several cases, with at most one batch load per district, and returns the results in the order of
+// keys. A missing or corrupt case does not fail the call, but sets Err in its own result. The keys must be distinct,
+// and there must be at most [PageSize] of them.
 func (cs *Cases) ReadCases(ctx context.Context, keys []store.Key) ([]Read, error) {
-	if len(keys) == 0 { // as for the last page of Each, which need not ask the store
+	if len(keys) == 0 { // skip the store, as when the last page of Each is empty
 		return nil, nil
 	}
 	stored, err := readByDistrict(ctx, cs.store, keys, cs.reader.Load)
@@ -92,8 +97,8 @@ func (cs *Cases) ReadCases(ctx context.Context, keys []store.Key) ([]Read, error
 	return all, nil
 }
 
-// Each yields the cases of some rows, which it reads a page at a time. The sequence ends at the first error. A case
-// that is damaged is no such error; see [Read].
+// Each reads the case for each of the given database rows, and yields the cases in order. It loads [PageSize] cases at
+// a time. A missing or corrupt case is yielded with Read.Err set. Any other error ends the sequence.
 func (cs *Cases) Each(ctx context.Context, rows iter.Seq2[store.Row, error]) iter.Seq2[Read, error] {
 	return func(yield func(Read, error) bool) {
 		var keys []store.Key
@@ -104,7 +109,7 @@ func (cs *Cases) Each(ctx context.Context, rows iter.Seq2[store.Row, error]) ite
 				yield(Read{}, err)
 				return false
 			}
-			// This yields the cases in order, and stops as soon as the consumer does.
+			// Yield the cases in order, and stop as soon as the consumer does.
 			return !slices.ContainsFunc(page, func(read Read) bool { return !yield(read, nil) })
 		}
 
@@ -122,8 +127,11 @@ func (cs *Cases) Each(ctx context.Context, rows iter.Seq2[store.Row, error]) ite
 	}
 }
 
-// loadOne loads one case. On a node it shares the read with concurrent callers. A query reads it by itself, and usually
-// has the case at hand.
+// loadOne loads the database row and journal of one case. It uses cs.loader, which batches concurrent calls into one
+// read of the store.
+//
+// A temporary Cases that serves a single query has no loader, and reads directly. Its store is an in-memory layer that
+// usually holds the case already.
 func (cs *Cases) loadOne(ctx context.Context, key store.Key) (store.Loaded, error) {
 	if cs.loader != nil {
 		return cs.loader.Load(ctx, key)
@@ -136,7 +144,7 @@ func (cs *Cases) loadOne(ctx context.Context, key store.Key) (store.Loaded, erro
 	return stored[0], nil
 }
 
-// caseOf folds a stored case, and finds its procedure.
+// caseOf builds a LoadedCase by replaying a stored journal and looking up the case's procedure version.
 func (cs *Cases) caseOf(ctx context.Context, key store.Key, stored *store.Loaded) (*LoadedCase, error) {
 	folded, err := cs.fold(key, stored)
 	if err != nil {
@@ -157,10 +165,12 @@ func (cs *Cases) caseOf(ctx context.Context, key store.Key, stored *store.Loaded
 	return loaded, nil
 }
 
-// fold is [record.Fold] that goes on from an earlier fold of the case, if the query or the node has one. It reports
-// damage to Config.OnDamage.
+// fold replays a stored journal to get the state of the case, like [record.Fold]. If an earlier replay of the case is
+// cached, fold applies only the newer entries. A corrupt journal is reported to Config.OnDamage, as well as returned as
+// an error.
 func (cs *Cases) fold(key store.Key, stored *store.Loaded) (*record.Journal, error) {
-	// page is the cache of a query, which may read the same case several times. It is nil outside a query.
+	// A read-only query may read the same case several times, so it has a cache of its own, cs.page. Outside a query,
+	// cs.page is nil.
 	var earlier *record.Journal
 	if cs.page != nil {
 		earlier, _ = cs.page.Get(key)
@@ -170,7 +180,7 @@ func (cs *Cases) fold(key store.Key, stored *store.Loaded) (*record.Journal, err
 	}
 
 	folded, err := record.Resume(earlier, stored)
-	// A case that does not exist is not damaged. Resume's error for it does not name the case.
+	// A missing case is not corruption. Replace Resume's error, which does not name the case.
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, errNoCase(key)
 	}
@@ -189,19 +199,22 @@ func errNoCase(key store.Key) error {
 	return fmt.Errorf("case %s of district %q: %w", key.Case, key.District, store.ErrNotFound)
 }
 
-// Stored returns what a response needs of the case.
+// Stored returns the parts of c that are needed to describe the case in a response.
 func (c *LoadedCase) Stored() StoredCase {
 	return StoredCase{Case: c.Case, Machine: c.Machine, Number: c.Number.String(), Head: c.head, ETag: c.etag}
 }
 
-// Rows is [store.Cases.Rows], in the calls that suit the store.
+// Rows returns the database rows of the given cases in order, like [store.Cases.Rows]. It makes one call per district
+// if the store prefers that.
 func (cs *Cases) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	return readByDistrict(ctx, cs.store, keys, cs.store.Rows)
 }
 
-// readByDistrict returns value i for key i. It calls read once if s mixes districts. Otherwise it calls read for each
-// district, because the store gains nothing from a mixed call, or could let one district hold it up; see
-// [store.Committer.MixesDistricts].
+// readByDistrict calls a batch read function for keys that may belong to several districts, and returns the values in
+// the order of keys.
+//
+// It makes a single call if the store handles several districts at once more cheaply; see
+// [store.Committer.MixesDistricts]. Otherwise it makes one call per district.
 func readByDistrict[V any](
 	ctx context.Context, s store.Store, keys []store.Key, read func(context.Context, []store.Key) ([]V, error),
 ) ([]V, error) {
@@ -214,8 +227,8 @@ func readByDistrict[V any](
 		byDistrict[key.District] = append(byDistrict[key.District], key)
 	}
 
-	// A district is read at its first key. Its values come in the order of its keys, so each key takes the first that
-	// is left.
+	// Read each district when its first key is reached. A district's values are in the order of its keys, so each key
+	// takes the next unused value.
 	values := make([]V, len(keys))
 	remaining := map[string][]V{}
 	for i, key := range keys {
@@ -233,12 +246,13 @@ func readByDistrict[V any](
 	return values, nil
 }
 
-// CaseRow returns the row of a case, or store.ErrNotFound.
+// CaseRow returns the database row of a case, without reading its journal. It returns store.ErrNotFound if the case
+// does not exist.
 func (cs *Cases) CaseRow(ctx context.Context, k store.Key) (store.Row, error) {
 	return store.Case(ctx, cs.store, k.District, k.Case)
 }
 
-// Number returns the number of a case. A number never changes, so a cached case will do.
+// Number returns the public number of a case. The number never changes, so it is taken from the cache if possible.
 func (cs *Cases) Number(ctx context.Context, k store.Key) (store.Number, error) {
 	if written, isCached := cs.written.Get(k); isCached {
 		return written.number, nil
@@ -247,8 +261,9 @@ func (cs *Cases) Number(ctx context.Context, k store.Key) (store.Number, error) 
 	return row.Number, err
 }
 
-// Fold builds a case from its journal, up to and including entry seq. The result has no Number. It returns
-// store.ErrNotFound if there is no such entry. Damage after that entry does not matter.
+// Fold returns a case as it was just after entry seq, by replaying the journal up to that entry. Entries are numbered
+// from 1, and corruption in later entries is ignored. Fold returns store.ErrNotFound if the entry does not exist. The
+// result's Number is not set.
 func (cs *Cases) Fold(ctx context.Context, key store.Key, seq int64) (*LoadedCase, error) {
 	stored, err := cs.loadOne(ctx, key)
 	if err != nil {
@@ -265,7 +280,8 @@ func (cs *Cases) Fold(ctx context.Context, key store.Key, seq int64) (*LoadedCas
 	return cs.caseOf(ctx, key, &earlier)
 }
 
-// ReadJournal reads and folds the whole journal of a case. Its errors are those of [Cases.ReadCase].
+// ReadJournal returns all the entries of a case, and the state that results from them. It returns store.ErrNotFound if
+// the case does not exist, and store.ErrCorrupt if the journal cannot be replayed.
 func (cs *Cases) ReadJournal(ctx context.Context, key store.Key) (*record.Journal, error) {
 	stored, err := cs.loadOne(ctx, key)
 	if err != nil {
@@ -274,8 +290,11 @@ func (cs *Cases) ReadJournal(ctx context.Context, key store.Key) (*record.Journa
 	return cs.fold(key, &stored)
 }
 
-// WalkJournal calls step for each entry of a case up to and including seq, and returns the hash of the last. A
-// *casefile.FoldError of step says that a stored entry cannot be applied, so it becomes a *store.CorruptError.
+// WalkJournal calls the step function for each entry of a case in order, up to and including sequence number seq. It
+// returns the hash of the last entry visited, and stops at the first error.
+//
+// A *casefile.FoldError from the function means that a stored entry could not be applied to the case. The journal is
+// then damaged, so WalkJournal converts that error to a *store.CorruptError.
 func WalkJournal(
 	ctx context.Context, s store.Cases, key store.Key, seq int64, step func(*journal.Entry) error,
 ) (head [32]byte, err error) {
@@ -305,8 +324,11 @@ func WalkJournal(
 	return head, nil
 }
 
-// Predecessor fires the timers of a case up to now, and returns what a new case of the given procedure
-// records about that case in its opening if it follows it.
+// Predecessor returns the facts that a new case records about an earlier case that it continues. That is needed when an
+// applicant applies again, or when a case is transferred. The key identifies the earlier case, and procedureName is the
+// new case's procedure.
+//
+// Predecessor first fires any due timers of the earlier case and commits their entries, so that the facts are current.
 func (cs *Cases) Predecessor(
 	ctx context.Context, key store.Key, procedureName string, now time.Time,
 ) (journal.Predecessor, error) {
@@ -324,7 +346,7 @@ func (cs *Cases) Predecessor(
 		return journal.Predecessor{}, err
 	}
 
-	// The register is read last, so that it has all leave up to the end of that journal.
+	// Read the configuration log last, so that it includes all officers' leave up to the end of the journal.
 	state, err := cs.configLogs.Refresh(ctx, key.District)
 	if err != nil {
 		return journal.Predecessor{}, err
@@ -333,11 +355,13 @@ func (cs *Cases) Predecessor(
 	return builder.Predecessor(procedureName), nil
 }
 
-// ReplacementOf says whether c was voided and another case counts from its receipt. The replacing case may be in the
-// district that continues c's. state is the register of c's district.
+// ReplacementOf reports whether a voided case (one cancelled as entered by mistake) was replaced by a new case, and
+// whether statistics count the replacement instead. It returns finding.NotReplaced if c is not voided. The state
+// parameter is the configuration of c's district.
 //
-// A follower is a case that names c as the one that it follows. If one is damaged, ReplacementOf returns
-// store.ErrCorrupt together with what the others say.
+// The candidates are the cases that name c as their predecessor. If c's district has merged into another district,
+// ReplacementOf looks there too. If a candidate is corrupt, it returns store.ErrCorrupt along with the result from the
+// other candidates.
 func (cs *Cases) ReplacementOf(
 	ctx context.Context, state *configlog.State, c *casefile.Case,
 ) (finding.Replacement, error) {
@@ -349,17 +373,18 @@ func (cs *Cases) ReplacementOf(
 	replacement := finding.NotReplaced
 	successor := state.Timeline.Latest().ContinuedBy()
 	for _, district := range []string{c.District, successor} {
-		if district == "" { // no district continues this one
+		if district == "" { // c's district has not merged into another
 			break
 		}
 
 		followers, err := cs.store.Followers(ctx, district, uuid.MustParse(c.ID))
-		// The successor may be in another database, and then has no followers here. The stores must answer that with
-		// an empty list, so ErrNotFound is tolerated only as a precaution.
+		// The successor district may be in another database, and then has no followers here. Stores must return an
+		// empty list in that situation, so ErrNotFound is tolerated only as a precaution.
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return finding.NotReplaced, err
 		}
-		// The values of Replacement are ordered, so a follower that counts prevails over one that was dropped.
+		// Several cases may follow c. The greatest Replacement value wins, so a replacement that statistics count
+		// outranks one that they leave out, such as a duplicate.
 		for _, id := range followers {
 			follower, err := cs.ReadCase(ctx, store.Key{District: district, Case: id})
 			if errors.Is(err, store.ErrCorrupt) {
@@ -375,11 +400,12 @@ func (cs *Cases) ReplacementOf(
 	return replacement, damage
 }
 
-// StoredCase is a case, as its journal has it. Caches share its Case, which must not be changed.
+// StoredCase is the state of a case as computed from its journal, with its procedure and public number. The embedded
+// Case is shared with caches, and must not be modified.
 type StoredCase struct {
 	*casefile.Case
 	Machine *procedure.Machine
 	Number  string
 	Head    [32]byte    // the hash of the last entry
-	ETag    record.ETag // as in record.Journal
+	ETag    record.ETag // identifies the last entry, so that a later command can detect changes
 }

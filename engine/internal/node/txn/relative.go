@@ -14,12 +14,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Link gives some histories their relatives, as [history.Link] does, with one read for each level, district and page.
+// Link loads the relatives of each given case history, and attaches them as [history.Link] does. A case's relatives are
+// its child cases and any voided case that it replaces. Link reads them in batches.
 //
-// A relative that is damaged, or whose district does not answer, is left without a history. Link fails only if ctx has
-// ended, or the relatives in a district of the given histories, or their procedures, cannot be loaded.
+// A relative is left without a history if it is corrupt, or if it is in another district that cannot be read. A failed
+// read in the district of one of the given cases is an error. Link also fails if ctx is done.
 func (cs *Cases) Link(ctx context.Context, histories ...*history.History) error {
-	// The relatives in the same district must be judged by the same register as their case.
+	// Relatives in the same district must use the same configuration as the case that refers to them.
 	own := map[string]history.ConfigLog{}
 	for _, h := range histories {
 		own[h.Case.District] = h.ConfigLog
@@ -30,14 +31,18 @@ func (cs *Cases) Link(ctx context.Context, histories ...*history.History) error 
 	}, histories...)
 }
 
-// loadRelatives is the [history.Loader] of [Cases.Link]. own has the registers of the histories' own districts.
+// loadRelatives reads the journals of related cases for [Cases.Link], and returns them in the order of refs.
+//
+// The map holds the configurations of the districts of the cases being linked, keyed by district. A failed read in one
+// of those districts is an error. In any other district it only leaves the journals empty.
 func (cs *Cases) loadRelatives(
 	ctx context.Context, own map[string]history.ConfigLog, refs []journal.CaseRef,
 ) ([]history.Journal, error) {
 	journals := make([]history.Journal, len(refs))
 	byDistrict := map[string][]relative{}
 	for i, ref := range refs {
-		// A forged journal may name an id that is no UUID. Such a relative gets no journal, like a damaged one.
+		// A forged journal may contain an id that is not a UUID. Leave that relative without a journal, as if it were
+		// corrupt.
 		if key, err := record.Key(ref.District, ref.Case); err == nil {
 			byDistrict[ref.District] = append(byDistrict[ref.District], relative{key: key, journal: &journals[i]})
 		}
@@ -45,7 +50,7 @@ func (cs *Cases) loadRelatives(
 
 	for _, district := range slices.Sorted(maps.Keys(byDistrict)) {
 		state, isOwn := own[district]
-		// The outage of another district must not fail the caller, so only its relatives stay without journals.
+		// An outage in another district must not fail the caller, so it only leaves those relatives without journals.
 		if !isOwn {
 			cs.loadElsewhere(ctx, district, byDistrict[district])
 			continue
@@ -55,23 +60,25 @@ func (cs *Cases) loadRelatives(
 		}
 	}
 
-	// loadElsewhere drops errors, so a cancelled call would otherwise pass for a district that does not answer.
+	// loadElsewhere ignores errors, so check ctx. Otherwise a cancelled call would look like an unreachable district.
 	return journals, ctx.Err()
 }
 
-// relative is a case to load, and the place for its journal.
+// relative is a related case to be loaded, with a pointer to where its journal is to be stored.
 type relative struct {
 	key     store.Key
 	journal *history.Journal
 }
 
-// loadElsewhere loads relatives in another district, as far as that district answers.
+// loadElsewhere fills in the journals of related cases that are in another district. It is best effort: if the district
+// cannot be read, the journals stay empty. If the district does not exist or has been relocated to another database,
+// the journals are marked IsAbsent.
 func (cs *Cases) loadElsewhere(ctx context.Context, district string, relatives []relative) {
 	if err := cs.districts.Reach(ctx, district); err != nil {
 		return
 	}
 
-	// A district that has moved to another database has left only an old copy here.
+	// A relocated district leaves only an outdated copy in this database.
 	state, err := cs.configLogs.Recent(ctx, district)
 	isGone := errors.Is(err, store.ErrNotFound) || (err == nil && state.HasLeft())
 	if isGone {
@@ -82,11 +89,13 @@ func (cs *Cases) loadElsewhere(ctx context.Context, district string, relatives [
 	}
 
 	if err == nil {
-		_ = cs.loadJournals(ctx, state, relatives) // those that are not read make the account incomplete
+		// Ignore the error. A journal that was not read marks the time breakdown as incomplete.
+		_ = cs.loadJournals(ctx, state, relatives)
 	}
 }
 
-// loadJournals loads relatives of one district.
+// loadJournals reads related cases of one district in batches, and fills in the journal of each relative. The state
+// parameter is that district's configuration.
 func (cs *Cases) loadJournals(ctx context.Context, state history.ConfigLog, relatives []relative) error {
 	for page := range slices.Chunk(relatives, PageSize) {
 		keys := make([]store.Key, len(page))
@@ -108,14 +117,16 @@ func (cs *Cases) loadJournals(ctx context.Context, state history.ConfigLog, rela
 	return nil
 }
 
-// journalOf folds a relative, and finds its procedures. One that is missing or damaged is no error.
+// journalOf replays the stored journal of a related case, such as a child, and looks up the current and former versions
+// of its procedure. A missing or corrupt case is not an error: the result then has no entries, and IsAbsent is set if
+// the case is missing.
 func (cs *Cases) journalOf(
 	ctx context.Context, state history.ConfigLog, key store.Key, stored *store.Loaded,
 ) (history.Journal, error) {
 	folded, err := cs.fold(key, stored)
 	if err != nil {
-		// Absence is told apart from damage, because a request to another district may simply not have arrived there.
-		// A wait for one that cannot be read makes the account incomplete.
+		// Distinguish a missing case from a corrupt case, because a request to another district may simply not have
+		// arrived yet. A wait for a corrupt case marks the time breakdown as incomplete.
 		return history.Journal{IsAbsent: errors.Is(err, store.ErrNotFound)}, nil
 	}
 
@@ -132,8 +143,9 @@ func (cs *Cases) journalOf(
 	return history.Journal{Entries: folded.Entries, ConfigLog: state, Machine: machine, Former: former, Number: number}, nil
 }
 
-// History returns the history of the loaded case, with its relatives, under the register and at the instant by which
-// Decide judges a command. It reads the journal, so it is only for a ruling, whose right depends on the case's past.
+// History returns the history of the loaded case, linked to its related cases, using the same configuration and time as
+// [Txn.Decide]. It reads the whole journal, so call it only for a command that depends on the case's past. One such
+// command is a ruling, in which a unit head excuses a delay or charges it to a unit.
 func (tx *Txn) History(ctx context.Context) (*history.History, error) {
 	loaded := tx.Loaded
 	journal, err := tx.cases.ReadJournal(ctx, tx.target.Key)
@@ -145,7 +157,8 @@ func (tx *Txn) History(ctx context.Context) (*history.History, error) {
 		return nil, err
 	}
 
-	// Another writer may have made the journal longer, or a restore shorter. Commit then finds the decision stale.
+	// Another writer may have lengthened the journal, or a restore may have shortened it. Either way, Commit will find
+	// the decision stale.
 	entries := journal.Entries[:min(int(loaded.Case.Seq), len(journal.Entries))]
 	now := calendar.Later(directory.AfterLastRecord(loaded.configLog, tx.target.At), loaded.Case.At)
 

@@ -8,10 +8,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ChangesLinks reports whether [Cases.UpdateLinks] has work for an entry.
+// ChangesLinks reports whether an entry opens a case that continues a case from another district. Such an entry must be
+// passed to [Cases.UpdateLinks].
 func ChangesLinks(e *journal.Entry) bool { return continuedElsewhere(e) != nil }
 
-// continuedElsewhere returns the case of another district that an opening continues, or nil.
+// continuedElsewhere checks whether an entry opens a case that continues a case from another district, as after a
+// transfer. If so, it returns the earlier case. Otherwise it returns nil.
 func continuedElsewhere(e *journal.Entry) *journal.EarlierCase {
 	if e.Opening == nil {
 		return nil
@@ -23,8 +25,8 @@ func continuedElsewhere(e *journal.Entry) *journal.EarlierCase {
 	return &chain[len(chain)-1]
 }
 
-// UpdateLinks tells the district that sent a transfer which case continues it, if e is the opening of that case. It is
-// idempotent.
+// UpdateLinks records, in the district that transferred a case, which new case continues it. The key identifies the new
+// case, and e is its opening entry. UpdateLinks does nothing for any other entry, and is idempotent.
 func (cs *Cases) UpdateLinks(ctx context.Context, key store.Key, e *journal.Entry) error {
 	earlier := continuedElsewhere(e)
 	if earlier == nil {

@@ -20,46 +20,48 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Target names the case to decide about, and the instant.
+// Target identifies the case that a transaction changes, and the time of the change.
 type Target struct {
 	store.Key
-	// At is the instant of the decision, the same for all retries. A case whose last
-	// entry is later is decided at the instant of that entry.
+	// At is the time at which the command is decided, and is reused for retries. If the case's last entry is later than
+	// At, that entry's time is used instead.
 	At time.Time
-	// Open is the empty case to open. It is nil for an existing case.
+	// Open is an empty case if the transaction opens a new case. It is nil for an existing case.
 	Open *casefile.Case
-	// Procedure is the name of the procedure under which Open is opened.
+	// Procedure is the name of the new case's procedure.
 	Procedure string
-	// Version is the version of Procedure, or 0 for the one in force.
+	// Version is the version of Procedure, or 0 for the version in force.
 	Version int
-	// Number is the number of a child case to open. The store numbers all other cases.
+	// Number is the number of a new child case. It is zero for other new cases, which the store numbers.
 	Number store.Number
-	// Fence is the lease's fencing token for background work, and 0 for a caller's command.
+	// Fence is the fencing token of the lease under which background work runs. It is 0 for a caller's command.
 	Fence int64
-	// InTx, if set, is called in the transaction of an accepted command. [Cases.CheckJoin] must allow it.
+	// InTx, if not nil, runs the caller's own SQL in the database transaction that commits an accepted command. Set it
+	// only if [Cases.CheckJoin] returns nil.
 	InTx func(context.Context, *sql.Tx) error
 }
 
-// Result is the outcome of a transaction. A refused command is a result, not an error.
+// Result is the outcome of a transaction on a case. A refused command is reported in Refusal, not as an error.
 type Result struct {
-	// Entries are the committed entries, including those that fell due before the command.
+	// Entries holds the committed entries, including those of timers that fired before the command.
 	Entries []journal.Entry
-	// Entry points to the command's own entry in Entries. It is nil if there is none.
+	// Entry points to the command's own entry in Entries. It is nil if no command made an entry.
 	Entry *journal.Entry
-	// After is the case with Entries applied, Head is the hash of the last of them, and Number is
-	// the case's number. All are zero if nothing was committed.
+	// After is the case with Entries applied, Head is the hash of the last entry, and Number is the case's number. All
+	// three are zero if nothing was committed.
 	After  *casefile.Case
 	Head   [32]byte
 	Number store.Number
-	// Wake is the next instant at which something falls due, or zero for never.
+	// Wake is the next time at which something falls due in the case, such as a timer. It is zero if nothing will.
 	Wake time.Time
-	// First is the command's entry if its id had been accepted before.
+	// First is set if the command is a retry of one that was already accepted. It is the entry of that first attempt.
 	First *store.Record
 	// Refusal is set if the command was refused.
 	Refusal *casefile.Refusal
 }
 
-// Txn takes one case from load to commit:
+// Txn is a transaction on one case. It loads the case, decides which entries a command adds to the journal, and commits
+// those entries:
 //
 //	tx, err := cases.Load(ctx, target)
 //	defer tx.Close()
@@ -68,12 +70,12 @@ type Result struct {
 //		done, err = tx.Commit(ctx, private)
 //	}
 //
-// It is optimistic. It locks the case within this process only, and the store detects
-// other writers at the commit. A Txn is not safe for concurrent use.
+// Txn uses optimistic concurrency. It locks the case only within this process, and the store detects other writers at
+// commit time. A Txn is not safe for concurrent use.
 type Txn struct {
-	// Loaded is the case on which Decide works.
+	// Loaded is the state of the case that Decide starts from.
 	Loaded *LoadedCase
-	// Result is valid once Commit has reported done.
+	// Result is valid once Commit has returned true.
 	Result Result
 
 	cases            *Cases
@@ -83,11 +85,11 @@ type Txn struct {
 	reloads          int
 	command          *decider.Command
 	decision         decider.Decision
-	rejected         error // the refusal or error of the last Decide
+	rejected         error // the refusal or error from the last call to Decide
 }
 
-// Load locks the case of a target and loads it, from the cache if possible. The caller
-// must close the transaction.
+// Load begins a transaction on the target case. It locks the case within this process and loads it, from the cache if
+// possible. The caller must call [Txn.Close].
 func (cs *Cases) Load(ctx context.Context, target Target) (*Txn, error) {
 	unlock, err := cs.locks.lock(ctx, target.Key)
 	if err != nil {
@@ -114,8 +116,9 @@ func (tx *Txn) Close() {
 	}
 }
 
-// Decide fires the timers that are due in the loaded case and then decides cmd. A nil cmd only
-// fires the timers. Decide neither reads nor writes the store.
+// Decide works out the entries for [Txn.Commit] to store. It fires the loaded case's due timers and then applies cmd;
+// if cmd is nil, it only fires the timers. Decide neither reads nor writes the store. Commit reports any refusal or
+// error.
 func (tx *Txn) Decide(cmd *decider.Command) {
 	loaded := tx.Loaded
 	reg := loaded.configLog
@@ -126,8 +129,9 @@ func (tx *Txn) Decide(cmd *decider.Command) {
 	tx.Result = Result{Wake: tx.decision.Wake, Entry: entryOf(cmd, tx.decision.Entries)}
 }
 
-// Candidates returns the officers among whom the caller may choose an assignee for the command of the last Decide; see
-// [decider.Decision.Candidates]. It returns nil if that command was rejected.
+// Candidates returns the officers to whom the case could be assigned automatically after the last call to [Txn.Decide].
+// The caller picks one and calls Decide again; see [decider.Decision.Candidates]. The result is empty if the command
+// was rejected or no automatic assignment is needed.
 func (tx *Txn) Candidates() []string {
 	if tx.rejected != nil {
 		return nil
@@ -135,9 +139,9 @@ func (tx *Txn) Candidates() []string {
 	return tx.decision.Candidates
 }
 
-// LockAssignment waits until no other transaction of this process is assigning a case in a district, and keeps the
-// others waiting until tx is closed. Commands that come together would otherwise count the same open cases, and all
-// choose the same officer. It may be called more than once.
+// LockAssignment takes this process's lock on the automatic assignment of cases in a district, and holds it until tx is
+// closed. Without the lock, concurrent commands would see the same workloads and all choose the same officer. If tx
+// already holds an assignment lock, LockAssignment does nothing.
 func (tx *Txn) LockAssignment(ctx context.Context, district string) error {
 	if tx.unlockAssignment != nil {
 		return nil
@@ -148,8 +152,11 @@ func (tx *Txn) LockAssignment(ctx context.Context, district string) error {
 	return err
 }
 
-// HasEntry reports whether the journal of the loaded case has the entry that base names. That includes the entries of
-// timers that are due, because a query shows them before they are stored. Call it before Decide.
+// HasEntry reports whether the case's journal contains the entry that an ETag identifies by sequence number and hash.
+// It is used to check the If-Match condition of a command. Call it before [Txn.Decide].
+//
+// A client that reads a case also sees the entries of timers that are due, even before those entries are stored.
+// HasEntry therefore accepts their ETags too.
 func (tx *Txn) HasEntry(ctx context.Context, etag record.ETag) (bool, error) {
 	switch lastSeq := tx.Loaded.Case.Seq; {
 	case etag.Seq < lastSeq:
@@ -161,8 +168,9 @@ func (tx *Txn) HasEntry(ctx context.Context, etag record.ETag) (bool, error) {
 	}
 }
 
-// hasEarlierEntry is HasEntry for an entry before the last. The loaded case has only the hash of the last, so it reads
-// the journal.
+// hasEarlierEntry reports whether an ETag matches an earlier entry in the case's journal. The caller must have checked
+// that etag.Seq is below the case's latest sequence number. The entry is read from the store, because the loaded case
+// has only the hash of its latest entry.
 func (tx *Txn) hasEarlierEntry(ctx context.Context, etag record.ETag) (bool, error) {
 	for rec, err := range tx.cases.store.Journal(ctx, tx.target.District, tx.target.Case, etag.Seq-1) {
 		if err != nil {
@@ -173,7 +181,10 @@ func (tx *Txn) hasEarlierEntry(ctx context.Context, etag record.ETag) (bool, err
 	return false, nil
 }
 
-// hasDueEntry is HasEntry for an entry after the last. It fires the due timers in memory, and hashes their entries.
+// hasDueEntry reports whether an ETag matches an entry that is not stored yet, but that a due timer will add. A client
+// can hold such an ETag, because reading a case shows its due timers as already fired.
+//
+// To compute those entries, hasDueEntry calls [Txn.Decide], which overwrites the result of any earlier call.
 func (tx *Txn) hasDueEntry(etag record.ETag) (bool, error) {
 	seq := tx.Loaded.Case.Seq
 	head := tx.Loaded.head
@@ -190,9 +201,11 @@ func (tx *Txn) hasDueEntry(etag record.ETag) (bool, error) {
 	return record.NewETag(seq, head) == etag, nil
 }
 
-// Commit makes the decision durable, and stores private with the command's entry. If the
-// decision rested on a stale case or register, Commit reloads the case and reports not
-// done: the caller must decide again. Otherwise it closes the transaction.
+// Commit stores the entries from the last call to [Txn.Decide], completes tx.Result and closes the transaction. The
+// private parameter holds the command's personal values, which are stored outside the journal.
+//
+// If the decision may have used a stale case or configuration, Commit reloads the case and returns false instead. The
+// caller must then call Decide and Commit again.
 func (tx *Txn) Commit(ctx context.Context, private []store.PrivateValue) (done bool, err error) {
 	stale, err := tx.tryCommit(ctx, private)
 	if err != nil {
@@ -207,24 +220,25 @@ func (tx *Txn) Commit(ctx context.Context, private []store.PrivateValue) (done b
 	return true, nil
 }
 
-// tryCommit makes one attempt to store the decision of the last Decide, and completes tx.Result. It ends in one of
-// these ways:
+// tryCommit makes one attempt to store the entries from the last call to Decide, and completes tx.Result. The possible
+// outcomes are:
 //
-//   - stale: the decision may rest on an outdated case or register. The caller must reload the case and decide again.
-//   - A retry: the command's id was accepted before. Nothing is stored, and Result has only First.
-//   - A refusal: Result.Refusal is set, and the decision's entries, if any, are stored.
-//   - A success: the entries are stored, or the decision has none, as when a sweep finds nothing due.
-//   - An error, which overrides stale. After an error of the write itself, the entries may be stored all the same.
+//   - Stale: the decision may have used an outdated case or configuration. The caller must reload the case and decide
+//     again.
+//   - Retry: a command with the same id was already accepted. Nothing is stored, and only Result.First is set.
+//   - Refusal: Result.Refusal is set. Any entries, such as those of due timers, are still stored.
+//   - Success: the entries are stored, if there are any.
+//   - Error: err is not nil, and the first result is meaningless. If the write itself failed, the entries may still
+//     have been stored.
 func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (stale bool, err error) {
-	// This comes first, because it can turn an accepted command into a refusal without entries, which the steps below
-	// then treat like any other.
+	// Do this first, because it can turn an accepted command into a refusal without entries, which the code below
+	// handles like any other refusal.
 	if err := tx.refuseErasedFiles(ctx); err != nil {
 		return false, err
 	}
 
-	// A write would detect outdated input, and a command id that was accepted before. But an empty decision writes
-	// nothing, and most rejected commands write no entry under their id. So verify makes sure that the case was read
-	// from the store. For a rejection only, it then looks for an earlier acceptance and for a newer register.
+	// When the store writes a command's entry, it detects both a stale case and a repeated command id. But an empty
+	// decision writes nothing, and most rejected commands write no entry under their id. So check those here.
 	hasEntries := len(tx.decision.Entries) > 0
 	if tx.rejected != nil || !hasEntries {
 		stale, err := tx.verify(ctx)
@@ -234,17 +248,17 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 		if stale {
 			return true, nil
 		}
-		// verify has found that the rejected command was accepted before. The caller gets that first result in place
-		// of the rejection. Any other entries are dropped; they stay due, so a later decision makes them again.
+		// The rejected command is a retry of an accepted command, so return the first result instead of the rejection.
+		// Any timer entries are dropped. They remain due, so a later decision produces them again.
 		if tx.Result.First != nil {
 			return false, nil
 		}
 	}
 
-	// A refusal means that the rules forbid the command. It is a result and not an error, and can still have entries
-	// to store: those of the timers that fired before the command, and the record of a refusal by the loop policy. Any
-	// other error of Decide means that it could not decide, for example because the register lacks the case's
-	// calendar, so nothing is stored.
+	// A refusal means that the rules forbid the command. It is a result and not an error. There may still be entries to
+	// store: timers may have fired first, and a refusal that stops a case from going round in a loop is itself
+	// recorded. Any other error means that Decide could not decide, for example because the case's calendar is missing,
+	// so nothing is stored.
 	if tx.rejected != nil {
 		refusal, isRefusal := errors.AsType[*casefile.Refusal](tx.rejected)
 		if !isRefusal {
@@ -259,7 +273,9 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	return tx.write(ctx, private)
 }
 
-// write sends the entries of the decision to the store, and acts on the outcome. Its results are those of tryCommit.
+// write sends the decided entries and their personal values to the store, and updates tx.Result and the cache according
+// to the outcome. It returns true if the case or the district's configuration has changed since it was loaded, so that
+// the caller must decide again.
 func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale bool, err error) {
 	cases := tx.cases
 	key := tx.target.Key
@@ -270,9 +286,9 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 		return false, err
 	}
 
-	// A district that has moved to another database is closed here. It may have been reopened
-	// since its register was read, so read it again before refusing. A node without a guard
-	// only copies or projects, and may still write.
+	// A district that was relocated to another database accepts no writes here. It may have been reopened since its
+	// configuration was read, so read that again before refusing. IsGuarding is false for a temporary node that only
+	// copies a store or answers a query, and such a node may still write.
 	if known.HasLeft() && cases.epochs.IsGuarding() {
 		latest, err := cases.configLogs.Refresh(ctx, key.District)
 		if err != nil {
@@ -284,23 +300,23 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 		return false, fmt.Errorf("%q: %w", key.District, configlog.ErrLeft)
 	}
 
-	// A restore during this call may have ended the caller's session.
+	// Fail if a database restore has signed out all users since the caller was authenticated.
 	if err := cases.configLogs.CheckPins(ctx, known); err != nil {
 		return false, err
 	}
 
-	// Read the end of the log before sending. Later, a concurrent commit could have moved it
-	// past ours, which would look like a rollback.
+	// Read the end of the district's log before sending. Afterwards, a concurrent commit could have moved the end past
+	// our entries, which would look like a rollback.
 	logEnd := cases.epochs.LastSeen(key.District)
 	outcome, err := tx.send(ctx, change)
 	if err != nil {
-		cases.written.Delete(key) // the change may have been stored all the same
+		cases.written.Delete(key) // the change may have been stored despite the error
 		return false, err
 	}
 
 	switch outcome.Kind {
 	case store.Replayed:
-		// The first acceptance may be missing from the cached case, as when another node has made it.
+		// The cached case may lack the command's first attempt, as when another node committed it.
 		cases.written.Delete(key)
 		tx.Result = Result{First: new(outcome.First)}
 		return false, nil
@@ -315,22 +331,25 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 	}
 }
 
-// prepareRetry brings the node up to date after the store has answered a change with a conflict.
+// prepareRetry prepares for another attempt after the store has rejected a commit as a conflict. A conflict means that
+// the case or the district's configuration is not as the decision assumed. A restore from backup can cause that too, so
+// prepareRetry checks for one. It then refreshes the district's configuration.
+//
+// If the outdated case came from the cache, prepareRetry also pauses the caching of the district's cases.
 func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict *store.Outcome) error {
 	cases := tx.cases
 	district := tx.target.District
 	known := tx.Loaded.configLog
 
-	// A conflict on a cached case suggests that another node writes to this district too. More cached cases would then
-	// cause more conflicts, so markShared pauses the caching.
+	// A conflict on a cached case suggests that another node also writes to this district. Pause the caching, because
+	// more cached cases would cause more conflicts.
 	if tx.Loaded.fromCache {
 		cases.written.markShared(district, cases.localNow())
 	}
 
-	// A conflict usually means that another writer changed the case. If the case is still at the
-	// expected seq, either the register has grown or the database was restored. A stored register
-	// that is shorter than the one that was read points to a restore, too. CheckConfigLog begins a new
-	// epoch if the store has indeed lost the register on which the decision rested.
+	// A conflict usually means that another writer changed the case. If the case is unchanged, either the configuration
+	// log has grown or the database was restored. A configuration log that has shrunk also suggests a restore.
+	// CheckConfigLog records the restore if the store has really lost the configuration that the decision used.
 	caseUnchanged := conflict.Seq == change.Expect
 	configLogShrank := conflict.ConfigLog < known.Position
 	if caseUnchanged || configLogShrank {
@@ -343,16 +362,16 @@ func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict 
 	return err
 }
 
-// finish completes tx.Result for a change that is durable, offers its case to the cache, and reports the change to
-// Config.OnCommit.
+// finish is called after a successful commit. It completes tx.Result, offers the new state of the case to the cache,
+// and calls Config.OnCommit.
 func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 	if isOpening := change.Expect == 0; isOpening {
-		change.Row.Number.Count = won.Count // the store numbers a new case, or returns the count that a child brought
+		change.Row.Number.Count = won.Count // the count that the store assigned, or that a child case already had
 	}
 
 	tx.Result.Entries = tx.decision.Entries
-	// The case outlives the transaction in the cache. A pointer into tx would keep tx alive, and with it every earlier
-	// state of the case. The copy takes over the slices of the decision, which is not used again.
+	// Copy the case, because it outlives the transaction in the cache. A pointer into tx would keep tx alive, and with
+	// it every earlier state of the case. A shallow copy is enough, since the decision is not used again.
 	tx.Result.After = new(*tx.decision.After())
 	tx.Result.Number = change.Row.Number
 	tx.Result.Head = change.Entries[len(change.Entries)-1].Hash
@@ -370,9 +389,9 @@ func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 	})
 }
 
-// refuseErasedFiles turns the decision into a refusal if the command issues a file that was erased. Decide cannot
-// know that, because it reads no private values. All entries of the decision are dropped, including those of timers,
-// which stay due.
+// refuseErasedFiles refuses the decided command if it would issue a file, such as a signed permit, that has since been
+// erased. Decide cannot detect this, because it does not read personal data. The refusal is stored in tx.rejected, and
+// all the decided entries are dropped. Timers remain due, and fire in a later transaction.
 func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 	entry := tx.Result.Entry // nil if there is no command, or if it made no entry
 	if entry == nil || len(entry.IssuedFiles) == 0 {
@@ -386,9 +405,9 @@ func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 
 	for _, issued := range entry.IssuedFiles {
 		if slices.Contains(entry.Documents, issued) {
-			continue // it is handed in with this command, so it is not stored yet
+			continue // the file comes with this command, so it is not stored yet
 		}
-		// The case keeps the commitment of an erased file, but no private value matches it any more.
+		// The case keeps the hash of an erased file, but no stored value matches that hash any more.
 		if record.Find(private, issued.Commitment) == nil {
 			tx.rejected = decider.NoFileToIssue(tx.Loaded.Machine, tx.Loaded.Case, entry.Event, issued.Name)
 			tx.decision.Entries = nil
@@ -399,23 +418,29 @@ func (tx *Txn) refuseErasedFiles(ctx context.Context) error {
 	return nil
 }
 
-// verify rechecks a rejected command or an empty decision, because otherwise only a commit detects stale input. Both
-// count as stale unless the case was read from the store for this decision. Then, if a rejected command was accepted
-// before, verify sets Result.First. Any other rejection is stale if the register has grown.
+// verify reports whether the decision may have used an outdated case or configuration, and so must be made again. It is
+// called for a rejected command, and for a decision with nothing to write. For any other decision, the store makes this
+// check when it writes the entries.
+//
+// The decision is stale if the case was not read from the store in this transaction. A rejection is also stale if the
+// district's configuration has changed since it was read.
+//
+// A command can also be rejected merely because it repeats a command that was already accepted. In that situation,
+// verify sets tx.Result.First to the original entry and returns false.
 func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
-	// A case from the cache may be outdated, and a case to be opened may exist already. Reload
-	// always reads the store, so this happens at most once in a transaction.
+	// A cached case may be outdated, and a case being opened may already exist. Reload always reads the store, so this
+	// happens at most once per transaction.
 	if !tx.Loaded.fromStore {
 		return true, nil
 	}
-	// Nothing was due, and there is no rejection that a newer register could overturn.
+	// Nothing was due, and there is no rejection that a newer configuration could overturn.
 	if tx.rejected == nil {
 		return false, nil
 	}
 
-	// A retry finds the case as its first attempt left it, where the move may no longer be allowed.
-	// It must get the first result all the same. A sweep has no command and a message between cases has no id,
-	// so neither can be looked up.
+	// The command may be a retry whose first attempt has already moved the case on, so that the transition is no longer
+	// allowed. The caller must still get the first result, so look for the command's id in the store. There is no id if
+	// only timers fired, or if the command came from another case.
 	if tx.command != nil && tx.command.ID != "" {
 		first, err := tx.cases.store.Command(ctx, tx.target.District, uuid.MustParse(tx.command.ID))
 		if err == nil {
@@ -427,7 +452,7 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 		}
 	}
 
-	// A new record of the register may allow the command. Refresh returns the same pointer if there is none.
+	// A newer configuration may allow the command. Refresh returns the same pointer if nothing has changed.
 	latest, err := tx.cases.configLogs.Refresh(ctx, tx.target.District)
 	if err != nil {
 		return false, err
@@ -435,7 +460,8 @@ func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
 	return latest != tx.Loaded.configLog, nil
 }
 
-// encode turns the decision into a change for the store.
+// encode builds the change that the store is to commit: the decided entries chained by their hashes, the case's updated
+// row, the personal values and the search index values. It sets the Seq of each element of private.
 func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
 	loaded := tx.Loaded
 	entries := tx.decision.Entries
@@ -465,7 +491,7 @@ func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
 	row.Number = tx.number()
 	change.Row = row
 
-	// The private values belong to the command's own entry. A refusal that leaves no such entry stores none.
+	// The personal values belong to the command's own entry. If a refusal leaves no such entry, they are not stored.
 	if own := tx.Result.Entry; own != nil {
 		for i := range private {
 			private[i].Seq = own.Seq
@@ -481,8 +507,8 @@ func (tx *Txn) encode(private []store.PrivateValue) (store.Change, error) {
 	return change, nil
 }
 
-// number returns the case's number for its row. A new case that is no child gets only a series here, because the store
-// assigns the count at the commit.
+// number returns the public number to store in the case's row. A number consists of a prefix (Series) and a serial
+// number (Count). For a new top-level case, only Series is set, because the store assigns Count when it commits.
 func (tx *Txn) number() store.Number {
 	loaded := tx.Loaded
 	if isOpening := loaded.Case.Seq == 0; !isOpening {
@@ -496,7 +522,8 @@ func (tx *Txn) number() store.Number {
 	return number
 }
 
-// searchValues returns [record.EntrySearchValues] for the decided entries. encode adds those of the private values.
+// searchValues returns the search index values for the decided entries; see [record.EntrySearchValues]. The index
+// values for personal data are not included, because encode adds those separately.
 func (tx *Txn) searchValues() ([]store.PrivateValue, error) {
 	machine := tx.Loaded.Machine
 	after := tx.decision.After()
@@ -506,9 +533,9 @@ func (tx *Txn) searchValues() ([]store.PrivateValue, error) {
 	for i := range entries {
 		entry := &entries[i]
 
-		// A migration indexes all values of the case anew, under the new version. It needs the case as it is right
-		// after that entry, and the decision keeps only the case after the last. Later entries are under the new
-		// version too. Timers do not migrate a case, so there is a command.
+		// A migration reindexes all values of the case under the new procedure version, which also applies to later
+		// entries. It needs the case as it was just after the migration, but the decision keeps only the final state,
+		// so replay the entries. tx.command is not nil here, because timers never migrate a case.
 		if entry.Migration != nil {
 			after = tx.Loaded.Case.Clone()
 			for j := range entries[:i+1] {
@@ -523,16 +550,18 @@ func (tx *Txn) searchValues() ([]store.PrivateValue, error) {
 	return found, nil
 }
 
-// IsFromCache reports whether the loaded case is the one that this node wrote last. Another node may have changed it
-// since, so whoever rejects a command before Decide must first Reload and look again.
+// IsFromCache reports whether the loaded case came from this node's cache, in which case another node may have changed
+// it since. A caller that wants to reject a command before [Txn.Decide] must then call [Txn.Reload] and check again.
 func (tx *Txn) IsFromCache() bool { return tx.Loaded.fromCache }
 
-// Reload reads the case from the store for another decision.
+// Reload replaces tx.Loaded with the case as it is now in the store, so that the command can be decided again. After
+// too many reloads in one transaction, it returns concurrent.ErrOvertaken.
 func (tx *Txn) Reload(ctx context.Context) (err error) {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
 	}
-	if tx.reloads > concurrent.Retries { // the first reload may only have replaced a cached case
+	// Allow one extra reload, because the first may only have replaced a cached case.
+	if tx.reloads > concurrent.Retries {
 		return fmt.Errorf("case %s: %w", tx.target.Case, concurrent.ErrOvertaken)
 	}
 
@@ -541,7 +570,8 @@ func (tx *Txn) Reload(ctx context.Context) (err error) {
 	return err
 }
 
-// entryOf returns the entry that cmd made, or nil.
+// entryOf finds the entry that records cmd itself, as opposed to the entries of timers that fired with it. It returns
+// nil if cmd is nil or has no entry.
 func entryOf(cmd *decider.Command, entries []journal.Entry) *journal.Entry {
 	if cmd == nil {
 		return nil
@@ -555,8 +585,8 @@ func entryOf(cmd *decider.Command, entries []journal.Entry) *journal.Entry {
 	return nil
 }
 
-// isEntryOf reports whether cmd made an entry. A message between cases has no command id, so its entry is recognised
-// by kind and event.
+// isEntryOf reports whether an entry is the one that records cmd. If the command has an id, the entry must have the
+// same id. A command that one case sends to another has no id, so its entry is matched by kind and event.
 func isEntryOf(cmd *decider.Command, entry *journal.Entry) bool {
 	if cmd.ID != "" {
 		return entry.Command == cmd.ID

@@ -11,8 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// MarkUnchanged sets cmd.Unchanged for the loaded case. given are the private values that come with the command, which
-// may be nil. Call it before Decide.
+// MarkUnchanged finds the documents in a command that are merely being submitted again, and lists their names in
+// cmd.Unchanged. A document is unchanged if all its files are already in the case, or in the earlier case that it
+// continues. The last argument holds the personal values sent with the command, which describe the files.
+//
+// Call MarkUnchanged before [Txn.Decide]. Decide cannot compare files itself, because the journal has only salted
+// hashes. If cmd is nil or has no documents, MarkUnchanged does nothing.
 func (tx *Txn) MarkUnchanged(ctx context.Context, cmd *decider.Command, given []store.PrivateValue) error {
 	documents := documentsOf(cmd)
 	if len(documents) == 0 {
@@ -29,9 +33,9 @@ func (tx *Txn) MarkUnchanged(ctx context.Context, cmd *decider.Command, given []
 		known = append(known, own...)
 	}
 
-	isKnown := map[string]bool{} // by digest, so that another name makes no file new
+	isKnown := map[string]bool{} // keyed by digest, so that renaming a file does not make it new
 	for _, value := range known {
-		files, _, _ := record.DecodeFiles(value.Value) // any other value has none
+		files, _, _ := record.DecodeFiles(value.Value) // ignore the error: a value that is not a document has no files
 		for _, f := range files {
 			isKnown[string(f.Digest)] = true
 		}
@@ -40,7 +44,8 @@ func (tx *Txn) MarkUnchanged(ctx context.Context, cmd *decider.Command, given []
 
 	cmd.Unchanged = nil
 	for _, document := range documents {
-		// A document on paper has nothing to compare, so it is unchanged only if the engine has handed it on or back.
+		// A document that exists only on paper has no files to compare. It counts as unchanged only if its salted hash
+		// is already known (isCopy), which means that the engine has copied it from a related case.
 		isCopy := record.Find(known, document.Commitment) != nil
 		files, _, _ := record.DecodeFiles(record.Find(given, document.Commitment))
 		hasKnownFiles := len(files) > 0 && !slices.ContainsFunc(files, isNew)
@@ -51,7 +56,9 @@ func (tx *Txn) MarkUnchanged(ctx context.Context, cmd *decider.Command, given []
 	return nil
 }
 
-// documentsOf returns the documents that a command brings, from its sender or from a relative of the case.
+// documentsOf returns the documents that a command adds to a case, whether they come from a person or from a parent or
+// child case. It returns nil for a nil command. It also returns nil for a command that erases personal data, where
+// Documents lists what to delete.
 func documentsOf(cmd *decider.Command) []journal.Document {
 	switch {
 	case cmd == nil, cmd.Event == journal.EventErase:
@@ -65,11 +72,14 @@ func documentsOf(cmd *decider.Command) []journal.Document {
 	}
 }
 
-// privateOfPredecessor returns the private values of the case that c continues. If those cannot be read, their files
-// count as new: the outage of another district must neither stop the work nor cause a finding.
+// privateOfPredecessor returns the personal values of the earlier case that c continues, as after a transfer or a
+// repeated application. They are used to recognise files that were submitted before.
+//
+// It returns nil if there is no earlier case or its values cannot be read, and all files then count as new. The earlier
+// case may be in another district, and an outage there must not block the command.
 func (cs *Cases) privateOfPredecessor(ctx context.Context, c *casefile.Case) []store.PrivateValue {
-	// A voided case is not in the trail. Its replacement is compared with the case before it, if there is one, or the
-	// void would hide the new file of a refiling.
+	// If c replaces a voided case (one entered by mistake), the voided case has the same files as c, and would make
+	// them all look old. So prefer the last element of EarlierCases, which omits voided cases.
 	earlier := journal.CaseRef{District: c.Predecessor.District, Case: c.Follows}
 	if chain := c.Predecessor.EarlierCases; len(chain) > 0 {
 		earlier = chain[len(chain)-1].CaseRef
