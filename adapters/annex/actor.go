@@ -12,12 +12,17 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file is the dictionary of actors. It finds the rank and the bodies in one cell of the column of who acts.
+// This file parses actors. An actor is the text that says who does a step, such as "Chuyên viên Phòng Kinh tế" (officer
+// of the economic division). The parser uses a dictionary of Vietnamese phrases to find the person's rank and the
+// government bodies that the text names.
 
 const desk = "one_stop"
 
-// rankWords gives the rank of an actor. The phrase that comes first in the text decides, because the rest says where
-// the person works. Among phrases that begin at the same word, the first in this list decides.
+// rankWords lists the Vietnamese job titles that indicate each rank, without accents. The front desk is treated as a
+// rank here.
+//
+// If a text contains several of the phrases, the earliest in the text wins, because the later words say where the
+// person works. If two phrases begin at the same word, the first in this list wins.
 var rankWords = []struct {
 	rank    string
 	phrases []string
@@ -52,7 +57,7 @@ var deskWords = []string{
 	"bo phan tiep nhan", "bo phan tra ket qua", "tiep nhan va tra ket qua", "tiep nhan ho so", "quay",
 }
 
-// abbreviations are those that tables write for posts and bodies. They count only in capitals.
+// abbreviations gives the full form of abbreviated job titles and government bodies. Lookups are case-sensitive.
 var abbreviations = map[string]string{
 	"LĐ": "Lãnh đạo", "LĐP": "Lãnh đạo Phòng", "PTP": "Phó Trưởng phòng",
 	"CV": "Chuyên viên", "CC": "Công chức", "CB": "Cán bộ", "VT": "Văn thư",
@@ -62,14 +67,20 @@ var abbreviations = map[string]string{
 }
 
 var (
-	// profession matches a post such as "Kiểm lâm viên" or "Thanh tra viên".
+	// profession matches a specialist's job title, such as "Kiểm lâm viên" (forest ranger) or "Thanh tra viên"
+	// (inspector).
 	profession = pattern(`(?i)^\p{L}+ \p{L}+ viên\b`)
-	// board matches the leaders of an agency, who are no body of their own.
+	// board matches a name for an agency's leaders, such as "Ban giám đốc" (board of directors). The word "ban" must be
+	// dropped, because it would be parsed as a separate agency.
 	board = pattern(`(?i)\bban (giám (?:đốc|hiệu)|lãnh đạo)`)
 )
 
-// inFull returns an actor with the usual words for its post. An abbreviation counts only before the name of a body
-// begins, because "Sở CT" has no chair and "UBND TP" no head of a division.
+// inFull rewrites the job title in text in the standard words that rankWords lists. For example, "CV Phòng Kinh tế"
+// becomes "Chuyên viên Phòng Kinh tế" (officer of the economic division).
+//
+// Abbreviations are expanded only until the name of an organisation begins, because they mean something else inside a
+// name. For example, "CT" alone means a chair, but "Sở CT" is a department. "TP" (head of a division) is expanded only
+// as the first word, because it also abbreviates "thành phố" (city).
 func inFull(text string) string {
 	text = board().ReplaceAllString(profession().ReplaceAllString(text, "Chuyên viên"), "$1")
 	list := strings.Fields(text)
@@ -84,7 +95,9 @@ func inFull(text string) string {
 	return strings.Join(list, " ")
 }
 
-// rankOf returns the rank that an actor names, or the desk, or "".
+// rankOf returns the rank of the person whom a table cell describes, or "" if it recognises no job title. For example,
+// "Trưởng phòng Kinh tế" (head of the economic division) gives [procedure.RankHead]. Staff of the front desk get the
+// pseudo-rank [desk].
 func rankOf(text string) string {
 	plain := " " + words(inFull(text)) + " "
 	rank := ""
@@ -101,9 +114,12 @@ func rankOf(text string) string {
 		return rank
 	}
 
-	// An officer may sit at the desk or be a clerk. But a division ("phòng") too receives cases ("tiếp nhận hồ sơ"), so
-	// beside a division that phrase of deskWords does not count: "Chuyên viên Phòng Kinh tế tiếp nhận hồ sơ" stays an
-	// officer. So does a division's officer who is named before a clerk, who is then taken for another person.
+	// A general word for an officer, such as "công chức" (civil servant), can also describe front-desk staff or a
+	// clerk. The other words decide:
+	//
+	//   - A text that names a division ("phòng") but not the desk means an officer. The words "tiếp nhận hồ sơ"
+	//     (receives cases) are not taken as the desk's name here, because divisions receive cases too.
+	//   - Otherwise a mention of the desk, or else of a clerk ("văn thư"), gives the rank.
 	withoutReceiving := strings.Replace(plain, " tiep nhan ho so ", " ", 1)
 	switch {
 	case has(plain, "phong") && !has(withoutReceiving, deskWords...):
@@ -116,15 +132,22 @@ func rankOf(text string) string {
 	return rank
 }
 
-// body is an agency or one of its divisions, as an actor names it.
+// body is a government agency or a division of an agency, parsed from the text that says who does a step. For example,
+// "Sở Y tế" (Department of Health) has the kind "so" and the name "y_te".
 type body struct {
-	kind string // the words that say what it is, such as "so" or "phong"
-	name string // the words after them, such as "y_te"; "" in "Lãnh đạo Sở"
-	// initials are those of the name. They stand for one that is too long for a role.
+	kind string // the type of body, such as "so" (department) or "phong" (division)
+	name string // empty if the text gives only the kind, as in "Lãnh đạo Sở"
+	// initials holds the initials of name. Role names use the initials if name is too long.
 	initials string
 }
 
-// The bodies that an actor can mean in many ways.
+// Canonical values for government bodies that tables describe in many different ways. In order, they are:
+//
+//   - a commune's People's Committee (its government)
+//   - the office of the province's People's Committee
+//   - the public service centre, where the front desk is
+//   - unnamed outside bodies that are asked for an opinion
+//   - an agency of no particular type
 var (
 	communeCommittee = body{kind: "ubnd", name: "xa"}
 	provinceOffice   = body{kind: "van_phong_ubnd", name: "tinh"}
@@ -135,10 +158,11 @@ var (
 
 func (b body) isZero() bool { return b.kind == "" }
 
-// is reports whether two actors name the same body.
+// is reports whether b and o have the same kind and name.
 func (b body) is(o body) bool { return b.kind == o.kind && b.name == o.name }
 
-// needsName reports whether the words could mean any body of their kind.
+// needsName reports whether b lacks the name that is needed to identify it. For example, "Sở" (department) alone could
+// be any department.
 func (b body) needsName() bool {
 	return b.name == "" && slices.Contains(kindsThatNeedName, b.kind)
 }
@@ -148,16 +172,18 @@ var kindsThatNeedName = []string{
 	"hat", "tram",
 }
 
-// isCommittee reports whether b is a People's Committee of any level, or the office of one.
+// isCommittee reports whether b is a People's Committee (the local government) at any level, or a committee's office.
 func (b body) isCommittee() bool { return b.kind == "ubnd" || b.kind == provinceOffice.kind }
 
-// isUnspecified reports whether the words do not even say what kind of body b is.
+// isUnspecified reports whether b is zero or is only called "cơ quan" (agency), so that even its kind is unknown.
 func (b body) isUnspecified() bool { return b.isZero() || b.is(anyAgency) }
 
-// maxName is the most letters of a body's own name in a role. A longer one is written in initials.
+// maxName is the maximum length of an agency's or division's name within a role name. Longer names become initials.
 const maxName = 22
 
-// id returns the name of the body in a role.
+// id returns the identifier that represents b in role names, such as "so_y_te" for "Sở Y tế" (Department of Health).
+// The prefix is omitted for an ordinary division, so "Phòng Kinh tế" becomes "kinh_te". A long name is replaced by its
+// initials.
 func (b body) id() string {
 	name := b.name
 	if len(name) > maxName {
@@ -169,11 +195,13 @@ func (b body) id() string {
 	return strings.TrimSuffix(b.kind+"_"+name, "_")
 }
 
-// unknownKind is the kind of an actor in which no rank and no body is recognised. Its words are taken for a body, so
-// that it shares a role with nobody else.
+// unknownKind is the body.kind that is used when the parser does not recognise the type of organisation. The
+// unrecognised words become the body's name, so that the step is not given to another body's role by mistake.
 const unknownKind = "?"
 
-// The words that begin the name of a body, with its kind. They keep their accents, because "sở" is not "số" or "sơ".
+// Word lists for finding the names of government bodies in Vietnamese text. divisionKinds and agencyKinds map the words
+// that begin a name to a body.kind. All the lists keep their accents, because "sở" (department) differs from "số"
+// (number) only in its accents.
 var (
 	divisionKinds = map[string]string{
 		"phòng": "phong", "bộ phận": "phong", "đội": "doi", "tổ": "to",
@@ -191,13 +219,15 @@ var (
 		"kho bạc": "kho_bac", "ngân hàng": "ngan_hang", "công ty": "cong_ty", "bưu điện": "buu_dien",
 		"hđnd": "hdnd", "hội đồng nhân dân": "hdnd",
 	}
-	// compounds are single words of two or three syllables, of which one alone would begin or end a name.
+	// compounds lists words of several syllables that must not be split, because one syllable alone could be mistaken
+	// for the start or end of a name. For example, "cán bộ" (official) contains "bộ" (ministry).
 	compounds = []string{
 		"cán bộ", "nội bộ", "đường bộ", "trường hợp", "môi trường", "thị trường", "tổ chức", "xã hội",
 		"văn xã", "hợp tác xã", "trụ sở", "sở hữu", "ban hành",
 		"đăng ký", "cung cấp", "công trình", "phòng chống", "quốc phòng", "dự phòng", "có công",
 	}
-	// nameEnds end the name of a body, and actions do so unless they are capitalised like a name.
+	// nameEnds lists words that show that a body's name has ended. The words in actions also end a name, but only if
+	// they are written in lower case.
 	nameEnds = []string{
 		"sở", "ubnd", "chi cục", "cục", "văn phòng", "phòng", "trung tâm", "ban", "cơ quan", "công an",
 		"tỉnh", "thành phố", "xã", "phường", "chuyên môn",
@@ -213,9 +243,9 @@ var (
 )
 
 var (
-	// spellings makes one form of the names that have several.
+	// spellings matches the various ways to write "UBND" (People's Committee).
 	spellings = pattern(`(?i)(?:(?:hđnd|hội đồng nhân dân)[ ,&–-]*(?:và )?)?(?:(?:ủy|uỷ) ban nhân dân|ubnd)`)
-	// syllable matches a syllable or an abbreviation, or a mark that ends a name.
+	// syllable matches a syllable, an abbreviation, or a punctuation mark that ends a name.
 	syllable    = pattern(`[\p{L}\p{N}]+|[;/:]`)
 	ofCommune   = pattern(`(?:^| )(?:xa|phuong|dac khu)(?: |$)`)
 	notCommunes = strings.NewReplacer(
@@ -224,10 +254,11 @@ var (
 	)
 )
 
-// phrase is an actor in syllables.
+// phrase is Vietnamese text that has been split into syllables, such as ["Phòng", "Kinh", "tế"].
 type phrase []string
 
-// starts returns the number of syllables of the longest of some lower-case phrases that p begins with, or 0.
+// starts returns the length, in syllables, of the longest of phrases that is a prefix of p. It returns 0 if none is a
+// prefix. The phrases must be in lower case, and have at most four syllables.
 func (p phrase) starts(phrases ...string) int {
 	for n := min(len(p), 4); n > 0; n-- {
 		if slices.Contains(phrases, p.text(n)) {
@@ -239,7 +270,8 @@ func (p phrase) starts(phrases ...string) int {
 
 func (p phrase) text(n int) string { return strings.ToLower(strings.Join(p[:n], " ")) }
 
-// kind returns the kind of the body whose name begins p, and the number of syllables that say the kind.
+// kind recognises a type of government body at the start of p, such as "Sở" (department) or "Chi cục" (sub-department).
+// It returns the corresponding body.kind and the number of syllables that matched. The kind is "" if nothing matches.
 func (p phrase) kind() (kind string, isDivision bool, n int) {
 	for n = min(len(p), 4); n > 0; n-- {
 		if kind := agencyKinds[p.text(n)]; kind != "" {
@@ -251,15 +283,17 @@ func (p phrase) kind() (kind string, isDivision bool, n int) {
 	return "", false, 0
 }
 
-// name returns the body of a kind whose name begins p, and the rest of p.
+// name parses the name of a government body at the start of p, and returns the body and the remaining syllables. The
+// caller has already consumed the words that give the kind. For example, after "Sở" (department), the syllables "Y tế"
+// (health) give the name "y_te".
 func (p phrase) name(kind string) (body, phrase) {
 	named := body{kind: kind}
 	hasLowerCase := strings.ContainsFunc(strings.Join(p, ""), unicode.IsLower)
 
 	var parts []string
-	// The bound on the words ends a name that runs on into a sentence without any word that endsName knows.
+	// Stop after 16 syllables, in case the name runs into a sentence that endsName does not recognise.
 	for len(p) > 0 && len(parts) < 16 {
-		// A compound is taken whole, because one of its syllables alone could end the name.
+		// Consume a compound word whole, because one of its syllables alone could end the name.
 		length := p.starts(compounds...)
 		if length == 0 && p.endsName(kind) {
 			break
@@ -268,16 +302,16 @@ func (p phrase) name(kind string) (body, phrase) {
 
 		for _, written := range p[:length] {
 			word := i18n.Fold(written)
-			// "và" (and) is left out, so that a name is the same whether it is written with "và" or with a dash.
-			// The name goes into a role, so a word that does not fold to plain letters and digits is left out too.
+			// Skip "và" (and), so that "A và B" and "A - B" give the same name. Also skip syllables with characters
+			// that a role name cannot contain.
 			if word == "va" || !isAlphanumeric(word) {
 				continue
 			}
 			parts = append(parts, word)
 
-			// An abbreviation enters the initials whole, so that "VHXH" has those of "Văn hóa - Xã hội".
-			// If the phrase is all in capitals, only the lack of a vowel marks an abbreviation.
-			// A single capital is none: it may be a syllable, as in "Y tế".
+			// Add an abbreviation to the initials whole, so that "VHXH" and "Văn hóa - Xã hội" have the same initials.
+			// In text that is all capitals, only a word without vowels counts as an abbreviation. A single capital
+			// never counts, because it can be a syllable, as in "Y tế".
 			isInCapitals := len(word) > 1 && written == strings.ToUpper(written)
 			if isInCapitals && (hasLowerCase || !strings.ContainsAny(word, "aeiouy")) {
 				named.initials += word
@@ -292,7 +326,11 @@ func (p phrase) name(kind string) (body, phrase) {
 	return named, p
 }
 
-// endsName reports whether the name of a body of the given kind ends where p begins.
+// endsName reports whether an organisation's name ends just before p, the text that remains to be parsed. A name ends
+// at a punctuation mark, or at a word that starts a new phrase, such as "tỉnh" (province) or "xem xét" (examines).
+//
+// The kind parameter is the type of the organisation whose name is being parsed. If that type is only the general word
+// "cơ quan" (agency), the name also ends at any word for a type of organisation, such as "thuế" (tax office).
 func (p phrase) endsName(kind string) bool {
 	isMark := i18n.Fold(p[0]) == ""
 	isAction := p[0] == strings.ToLower(p[0]) && p.starts(actions...) > 0
@@ -304,13 +342,16 @@ func (p phrase) endsName(kind string) bool {
 	return kind == anyAgency.kind && nextKind != ""
 }
 
-// isAlphanumeric reports whether a word has only the letters a to z and digits.
+// isAlphanumeric reports whether word contains only the letters a to z and digits.
 func isAlphanumeric(word string) bool {
 	return strings.Trim(word, "abcdefghijklmnopqrstuvwxyz0123456789") == ""
 }
 
-// ledBody returns the body of an unknown kind whose name follows a leader's post, as in "Chủ tịch Mặt trận xã", or the
-// zero body. Its leader is not one of the committee's.
+// ledBody returns the organisation whose capitalised name follows a leader's job title in p, or the zero body if there
+// is no such name. For example, "Chủ tịch Mặt trận xã" is the chair of the organisation "Mặt trận".
+//
+// It is a fallback for types of organisation that the parser does not know. Without it, their leaders would be mistaken
+// for leaders of the local government.
 func (p phrase) ledBody() body {
 	for ; len(p) > 0; p = p[1:] {
 		postLength := p.starts("chủ tịch", "lãnh đạo", "chỉ huy trưởng")
@@ -330,7 +371,9 @@ func (p phrase) ledBody() body {
 	return body{}
 }
 
-// bodyTitle returns an actor from where it names a body, or "" if it names none.
+// bodyTitle extracts an organisation's display title from text that says who does a step. It drops the words before the
+// organisation's name, so "Lãnh đạo Sở Y tế" (leader of the Department of Health) becomes "Sở Y tế". It returns "" if
+// text names no organisation.
 func bodyTitle(text string) string {
 	for p := phrase(strings.Fields(text)); len(p) > 0; p = p[max(p.starts(compounds...), 1):] {
 		if kind, _, _ := p.kind(); kind != "" && p.starts(compounds...)+p.starts("bộ phận", "phòng chuyên môn") == 0 {
@@ -340,16 +383,20 @@ func bodyTitle(text string) string {
 	return ""
 }
 
-// mention is what an actor says by itself.
+// mention is the parsed form of a table cell that says who does a step. It gives the person's rank (such as officer or
+// head), agency, and division within that agency.
 type mention struct {
 	rank             string
 	division, agency body
-	// isOfCommune and isOfProvince report whether it names that level.
+	// isOfCommune and isOfProvince are true if the cell mentions that level of government.
 	isOfCommune, isOfProvince bool
 }
 
-// readActor returns the rank and the bodies that an actor names. Of several people it takes one rank (see rankOf), but
-// the bodies may come from any of them. An actor without a rank is an officer.
+// readActor parses the text that says who does a step, and returns the person's rank, division and agency. The rank
+// defaults to officer.
+//
+// A text that lists several people still gives one result. The rank is chosen by rankOf, and the division and agency
+// can come from any of the people.
 func readActor(text string) mention {
 	text = inFull(text)
 	plain := words(text)
@@ -361,7 +408,8 @@ func readActor(text string) mention {
 
 	syllables := syllablesOf(text)
 	actor.readBodies(syllables)
-	// A leader may lead a body of a kind that is not listed. With no body, they would pass for the table's own signer.
+	// The person is a leader, but the text names no known type of organisation. Look for a name after the job title.
+	// Otherwise the leader would be treated as the signer of the office that runs the procedure.
 	if actor.rank == procedure.RankSigner && actor.hasNoBody() {
 		actor.agency = syllables.ledBody()
 	}
@@ -369,24 +417,25 @@ func readActor(text string) mention {
 
 	switch {
 	case actor.rank == desk:
-		// A desk's role ignores its bodies. A department ("Sở") is kept: it shows the table's level and agency.
+		// The front desk belongs to no division or agency. Keep a provincial department ("Sở") anyway, because it shows
+		// that the procedure is at the provincial level.
 		actor.division = body{}
 		if actor.agency.kind != "so" {
 			actor.agency = body{}
 		}
 	case actor.rank == procedure.RankClerk:
-		actor.division = body{} // an agency has one registry
+		actor.division = body{} // all divisions of an agency share its clerks
 	case actor.rank == procedure.RankSigner && (!actor.division.isZero() || actor.agency.is(serviceCentre)):
 		// The leader of a division or of the service centre does not sign for the agency.
 		actor.rank = procedure.RankHead
 	case actor.rank == "" && actor.hasNoBody() && !has(plain, "phong") && plain != "":
-		// Nothing was recognised, so the words themselves name the body: see unknownKind. A bare "Phòng" has no body
-		// either, because readBodies drops it, but it means the table's own division. Like an empty cell, it stays a
-		// plain officer, whose body the table supplies.
+		// The text has no known job title or type of organisation, so use its first words as the name of an agency. An
+		// empty cell and a bare "Phòng" (division) are excluded, because they mean an officer of the office that runs
+		// the procedure.
 		beginning := phrase(strings.Fields(shorten(plain, maxName+1)))
 		actor.agency, _ = beginning.name(unknownKind)
-		// The body of a role must begin with a letter. If no word is left, or the first is a number, the actor joins
-		// the consulted bodies instead, which have a valid name and are outside.
+		// The agency's name becomes part of a role's identifier, and must begin with a letter. If it does not, fall
+		// back on the general name for outside bodies that are asked for an opinion.
 		if actor.agency.name == "" || actor.agency.name[0] <= '9' {
 			actor.agency = consulted
 		}
@@ -396,7 +445,9 @@ func readActor(text string) mention {
 	return actor
 }
 
-// syllablesOf splits an actor into syllables. It drops what stands in brackets, and writes a committee as "UBND".
+// syllablesOf splits the beginning of text into syllables, so that it can be searched for the names of organisations.
+// It first removes text in parentheses, and replaces each spelling of "People's Committee" with the abbreviation
+// "UBND".
 func syllablesOf(text string) phrase {
 	text = brackets().ReplaceAllString(shorten(text, 300), " ")
 	text = spellings().ReplaceAllString(text, "UBND")
@@ -405,11 +456,14 @@ func syllablesOf(text string) phrase {
 
 func (m *mention) hasNoBody() bool { return m.division.isZero() && m.agency.isZero() }
 
-// readBodies takes a division and an agency from a phrase: the first of each, unless that is too vague.
+// readBodies searches rest for the names of government bodies, and sets m.division and m.agency to the first division
+// and the first agency found. An unnamed body, such as a bare "Sở" (department), can be replaced by a more specific
+// body later in the text.
 func (m *mention) readBodies(rest phrase) {
 	for len(rest) > 0 {
 		kind, isDivision, kindLength := rest.kind()
-		// Skip a syllable that begins no body, and a compound such as "cán bộ", whose "bộ" is no ministry.
+		// Skip syllables that do not begin a name. Skip compound words whole, because the "bộ" in "cán bộ" (official)
+		// does not mean a ministry.
 		if compoundLength := rest.starts(compounds...); compoundLength > 0 || kindLength == 0 {
 			rest = rest[max(compoundLength, 1):]
 			continue
@@ -426,8 +480,9 @@ func (m *mention) readBodies(rest phrase) {
 			continue
 		}
 
-		// An agency that still needs a name yields to a later one that needs none. If there is no agency yet, or not
-		// even its kind is known, any will do. A committee stays, because place finds its level in the other words.
+		// The text names another agency. It replaces m.agency only if m.agency still lacks a name, and the new agency
+		// is more precise. A People's Committee is never replaced, because placeAgency later identifies it by its level
+		// of government.
 		isReplaceable := m.agency.needsName() && !m.agency.isCommittee()
 		isMorePrecise := !found.needsName() || m.agency.isUnspecified()
 		if isReplaceable && isMorePrecise {
@@ -436,11 +491,13 @@ func (m *mention) readBodies(rest phrase) {
 	}
 }
 
-// place completes the bodies of an actor from its other words, which come from [words].
+// place fills in an agency or division that the description of a person implies but does not name. For example, a
+// commune's officer for "địa chính" (land records) belongs to the economic division. The plain parameter is the
+// description, as normalised by [words].
 func (m *mention) place(plain string) {
 	m.placeAgency(plain)
 
-	// A commune's officer may be called after a field of work, as in "Công chức Văn hóa - Xã hội".
+	// A commune's officers are often named after their field of work, as in "Công chức Văn hóa - Xã hội".
 	mayBeOfCommune := m.agency.isZero() || m.agency.is(communeCommittee)
 	if m.division.isZero() && m.rank == procedure.RankOfficer && mayBeOfCommune {
 		for _, d := range communeDivisions {
@@ -451,10 +508,13 @@ func (m *mention) place(plain string) {
 	}
 }
 
-// placeAgency gives one form to agencies that tables write in several ways, and supplies an agency that the actor's
-// words only imply.
+// placeAgency normalises m.agency, so that different names for one agency compare equal. It also fills in an agency
+// that is only implied: a principal, for example, works at a school.
+//
+// The receiver was parsed from a table cell that says who does a step. The plain parameter is the text of that cell, as
+// normalised by [words].
 func (m *mention) placeAgency(plain string) {
-	// A committee ("Ủy ban") without a name of its own is short for the People's Committee.
+	// "Ủy ban" (committee) without a name is short for the People's Committee.
 	if m.agency.is(body{kind: "uy_ban"}) {
 		m.agency.kind = "ubnd"
 	}
@@ -465,57 +525,63 @@ func (m *mention) placeAgency(plain string) {
 	namesCouncil := has(plain, "hdnd", "hoi dong nhan dan")
 
 	switch {
-	case m.rank == desk: // readActor settles the bodies of the desk
+	case m.rank == desk: // readActor handles the desk's agency
 	case isAtDesk && m.rank == procedure.RankSigner:
-		// A leader at the desk leads the service centre, and readActor then makes them a head.
+		// A "leader of the front desk" leads the service centre, where the desk is. readActor then changes the rank to
+		// head.
 		m.agency = serviceCentre
 	case isAtDesk && m.rank == procedure.RankClerk && kind == serviceCentre.kind:
-		// "Văn thư Trung tâm Phục vụ hành chính công" issues the papers of the agency that has the case, and would
-		// otherwise count as another body. Without an agency, the clerk belongs to the signer before.
+		// A clerk at the service centre issues documents for whichever agency has the case. Clear the agency, so that
+		// the clerk is assigned to the office of the preceding signer.
 		m.agency = body{}
 	case m.rank == "" && m.meansConsultedBodies(plain):
-		// An actor with a rank is a person in one body, even if its words mention consulting.
+		// A text with a job title means a person in one particular body, so only a text without one can mean the
+		// consulted bodies in general.
 		m.division = body{}
 		m.agency = consulted
 	case kind == provinceOffice.kind && (m.isOfCommune || (namesCouncil && !m.isOfProvince)):
-		// In a commune, the office is a division of the committee. It serves the council too and is called "Văn phòng
-		// HĐND và UBND", so such a name is taken for a commune's unless the words name the province.
+		// In a commune, the committee's office is a division of the committee. That office also serves the People's
+		// Council, so "Văn phòng HĐND và UBND" means a commune's office unless the text mentions the province.
 		m.division = body{kind: "van_phong"}
 		m.agency = communeCommittee
 	case m.isOfCommune && (m.agency.isZero() || isCommittee):
-		// Only a committee, or no agency at all, means the commune's committee. Another agency at that level, such as
-		// "Công an xã", stays a body of its own.
+		// Other agencies of a commune, such as "Công an xã" (commune police), remain separate from its committee.
 		m.agency = communeCommittee
 	case isCommittee && has(plain, "huyen"):
-		// In this case and the next two, a committee is named by its level alone. Without one, its table supplies it.
-		// The lowest level in the words wins, because a place is written with those above it: "UBND huyện A, tỉnh B".
+		// This case and the next two identify a committee only by its level: "huyen" (former district), "tinh"
+		// (province) or none. The lowest level wins, because an address also lists the higher levels: "UBND huyện A,
+		// tỉnh B".
 		m.agency = body{kind: kind, name: "huyen"}
 	case isCommittee && m.isOfProvince:
 		m.agency = body{kind: kind, name: "tinh"}
 	case isCommittee:
 		m.agency = body{kind: kind}
-	case kind == "van_phong_dang_ky": // a province has one, whichever way it is written
+	case kind == "van_phong_dang_ky": // a province has only one land registry
 		m.agency = body{kind: kind}
 	case kind == "chi_nhanh" && (m.agency.name == "" || hasPrefix(m.agency.name, "vpdk", "dang_ky", "dk")):
-		// A branch without a name, or whose name begins with "đăng ký" (registration) or an abbreviation that has it,
-		// is taken for that of the land registry.
+		// Assume that a branch belongs to the land registry if it has no name, or if its name begins with "đăng ký"
+		// (registration) or an abbreviation of that word.
 		m.agency = body{kind: kind, name: "dang_ky_dat_dai"}
 	case kind == "cong_an" && m.agency.name == "" && m.isOfCommune != m.isOfProvince:
-		// The police are named by their level, if the words give exactly one.
+		// Name the police after their level of government, if the text gives exactly one level.
 		m.agency.name = "tinh"
 		if m.isOfCommune {
 			m.agency.name = "xa"
 		}
 	case m.agency.isZero() && has(plain, "giam doc", "thu truong"):
-		// A commune has no director or chief, so this is some other agency, which hints at the province's level.
+		// A commune has no director or chief, so this person belongs to another agency. That suggests the provincial
+		// level.
 		m.agency = anyAgency
 	case m.agency.isZero() && has(plain, "hieu truong"): // a principal implies a school
 		m.agency = body{kind: "truong"}
 	}
 }
 
-// meansConsultedBodies reports whether an actor stands for whichever bodies are asked, as "các sở, ngành" and
-// "cơ quan liên quan" do.
+// meansConsultedBodies reports whether a step is done by unnamed outside bodies that are asked for their opinion.
+// Examples are "các sở, ngành" (the departments) and "cơ quan liên quan" (the agencies concerned).
+//
+// The plain parameter is the text that says who does the step, as normalised by [words]. The receiver was parsed from
+// that text.
 func (m *mention) meansConsultedBodies(plain string) bool {
 	if begins(plain, "cac so", "cac co quan", "cac don vi", "cac ban", "so ban nganh", "so nganh") {
 		return true
@@ -523,8 +589,12 @@ func (m *mention) meansConsultedBodies(plain string) bool {
 	return m.agency.needsName() && m.division.isZero() && has(plain, "phoi hop", "lien quan", "y kien")
 }
 
-// communeDivisions are the three divisions of a commune's committee, with the fields that their officers are called
-// after (Decree 150/2025/NĐ-CP, articles 15 and 16). In a ward, Kinh tế is called Kinh tế, Hạ tầng và Đô thị.
+// communeDivisions lists the three divisions of a commune's government (Decree 150/2025/NĐ-CP, articles 15 and 16): the
+// office, economic affairs, and culture and society.
+//
+// Tables refer to a division by its name or by an officer's area of work. The names slice holds the ways in which the
+// name can begin, and the fields slice holds the areas of work. Names are matched by prefix, because an urban ward
+// calls its economic division "Kinh tế, Hạ tầng và Đô thị".
 var communeDivisions = []struct {
 	body          body
 	names, fields []string
@@ -538,7 +608,8 @@ var communeDivisions = []struct {
 	}},
 }
 
-// inCommune returns the division of a commune that b is another name of, or else b.
+// inCommune returns the standard name for b, if b is one of the three divisions of a commune's government. For example,
+// "Phòng VHXH" and "Phòng Văn hóa" are the same division. Any other body is returned unchanged.
 func (b body) inCommune() body {
 	for _, d := range communeDivisions {
 		if b.kind == d.body.kind && (d.names == nil || hasPrefix(b.name, d.names...)) {

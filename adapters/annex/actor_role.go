@@ -9,37 +9,42 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file proposes an office and a role for one actor, from what the dictionary in actor.go finds in its words.
+// This file suggests an office and a role for each actor (the text that says who does a step). It uses the parser in
+// actor.go.
 
-// proposal is what the dictionary makes of an actor.
+// proposal is the office and role that the importer suggests for an actor, which is the text that says who does a step.
+// The user can override the suggestion in the worksheet.
 type proposal struct {
 	role
-	// level is that of the office which the actor names, or "" if it names none or the office could serve either.
+	// level is the office's level of government: commune or province. It is "" if the text does not show the level.
 	level string
-	// isKnown is false if the dictionary does not know how the actor begins, or which body it means.
+	// isKnown is false if the text was not recognised or is vague. The user is then asked which role is meant.
 	isKnown bool
-	// agency and division are the bodies from which the office and the role were made. Either may be zero.
+	// agency and division are the bodies from which the office and the role were derived. Either may be zero.
 	agency, division body
 }
 
-// provinceCommittee is the office of the province's committee, including its staff.
+// provinceCommittee is the office name for the People's Committee of a province, including its staff.
 const provinceCommittee = "ubnd_tinh"
 
-// taxOffice is the office that assesses what an applicant owes.
+// taxOffice is the office name for the tax authority, which assesses what an applicant owes.
 const taxOffice = "thue"
 
-// applicant matches the words for whoever files the case.
+// applicant matches descriptions of the applicant, such as "to chuc hoac ca nhan" (organisation or individual).
 var applicant = pattern(`^(?:(?:to chuc|ca nhan|cong dan|doanh nghiep|nguoi nop(?: ho so)?|nguoi dan|nguoi yeu cau|nha dau tu|chu dau tu|hoac|va)(?: |$))+$`)
 
-// propose reads an actor alone, without regard to the rows around it.
+// propose suggests an office and a role for a step, given the table cell that says who does the step. For example,
+// "Chuyên viên Phòng Kinh tế" (officer of the economic division) gives the role "officer@kinh_te". It does not consider
+// the other rows of the table.
 func propose(written string) proposal {
-	// The applicant files at the desk. But the row may as well be a wait, so somebody has to look at it.
+	// The text names the applicant. The row could be the filing of the application at the front desk, or a wait for the
+	// applicant. Suggest the desk, but leave isKnown false so that the user is asked.
 	if applicant().MatchString(words(written)) {
 		return proposal{role: role{owner: desk}}
 	}
 
 	actor := readActor(written)
-	// The desk is a role of its own, so it is proposed without an office or a division.
+	// The desk's role has no office or division.
 	if actor.rank == desk {
 		return proposal{role: role{owner: desk}, level: actor.level(), isKnown: true}
 	}
@@ -48,8 +53,8 @@ func propose(written string) proposal {
 	proposed.isKnown = beginsWithKnownWords(written) && !actor.isVague(written)
 
 	division := actor.division
-	// Tables have several names for each division of a commune, which must come to one role. An actor that names no
-	// office may be a commune's too.
+	// Tables use several names for each division of a commune, and all must map to one role. A text that names no
+	// office may also refer to a commune.
 	if proposed.at == "" || proposed.at == commune {
 		division = division.inCommune()
 	}
@@ -61,26 +66,30 @@ func propose(written string) proposal {
 
 	switch {
 	case isBareCommittee:
-		// A committee that is named without a post or a division, as in "UBND xã", acts through its signer.
+		// The text names only a People's Committee (a local government), without a job title or division, as in "UBND
+		// xã". Give the step to the person who signs for the committee.
 		proposed.owner = procedure.RankSigner
 	case worksInDivision && isName(division.id()):
-		// Signers and clerks serve the whole agency. isName fails if the actor names no division, or one whose id
-		// cannot be part of a role, as when it begins with a digit.
+		// Add the division to the role, as in "officer@kinh_te". Signers and clerks get none, because they serve the
+		// whole agency. isName is false if the text names no division, or if the division's ID is not valid in a role.
 		proposed.owner += "@" + division.id()
 	}
 	return proposed
 }
 
-// isAbbreviated reports whether the name of b is written only in initials, as in "Sở NN&MT".
+// isAbbreviated reports whether b's name consists only of initials, as in "Sở NN&MT".
 func (b body) isAbbreviated() bool {
 	return len(b.initials) > 1 && strings.ReplaceAll(b.name, "_", "") == b.initials
 }
 
-// spellOut gives a body that is abbreviated in some proposals the name that the others have in full, so that it does
-// not become two bodies. An abbreviation that fits several names stays.
+// spellOut expands abbreviated agency and division names in proposals, using the full names that other proposals
+// contain. For example, "Sở TC" is expanded if another proposal has "Sở Tài chính". Otherwise one agency would be
+// imported as two.
+//
+// It modifies proposals in place. An abbreviation that matches several full names is left unchanged.
 func spellOut(proposals []proposal) {
 	type abbreviation struct{ kind, initials string }
-	inFull := map[abbreviation][]string{} // the different ids of the bodies that it could stand for
+	inFull := map[abbreviation][]string{} // the IDs of the bodies that each abbreviation could stand for
 	for _, proposed := range proposals {
 		for _, named := range []body{proposed.agency, proposed.division} {
 			short := abbreviation{named.kind, named.initials}
@@ -98,27 +107,31 @@ func spellOut(proposals []proposal) {
 
 	for i := range proposals {
 		proposed := &proposals[i]
-		// The officer is asked about an unknown actor, and checkActor would take a changed proposal for the answer.
+		// Leave an unrecognised actor (the text that says who does a step) alone, because the user must be asked about
+		// it. If its office or role were changed here, checkActor would assume that the user had changed it, and would
+		// not ask.
 		if !proposed.isKnown {
 			continue
 		}
-		// An office that is not the agency's id, such as commune, is not made from the agency's name, and stays.
+		// Expand the office only if it is named after the agency. Some offices have fixed names, such as "commune".
 		if proposed.at == proposed.agency.id() {
 			proposed.at = spelled(proposed.agency)
 		}
-		if strings.Contains(proposed.owner, "@") { // propose has put the division into the role
+		if strings.Contains(proposed.owner, "@") { // the role includes a division
 			proposed.owner = proposed.rank() + "@" + spelled(proposed.division)
 		}
 	}
 }
 
-// office returns the office that an actor names, or "" if it could be any procedure's own.
+// office returns the identifier of the office where the person described by m works, such as "commune" or "so_y_te"
+// (Department of Health). It returns "" if m identifies no particular office, which means the office that runs the
+// procedure.
 func (m *mention) office() string {
 	agency := m.agency
 	switch {
 	case m.isOfCommune && (agency.isZero() || agency.kind == "ubnd" || agency.kind == anyAgency.kind):
 		return commune
-	case agency.is(communeCommittee): // its words need not say "xã", as in "Văn phòng HĐND và UBND"
+	case agency.is(communeCommittee): // the text need not say "xã", as in "Văn phòng HĐND và UBND"
 		return commune
 	case agency.isCommittee() && agency.name == "tinh":
 		return provinceCommittee
@@ -128,14 +141,15 @@ func (m *mention) office() string {
 	return agency.id()
 }
 
-// level returns the level of the agency that an actor names, or "".
+// level returns the level of government at which the person described by m works: commune or province. It returns "" if
+// the description could apply to either level.
 func (m *mention) level() string {
 	agency := m.agency
 	isAnyStaff := agency.kind == anyAgency.kind && m.rank != procedure.RankSigner
 	isAnyCommittee := agency.isCommittee() && agency.name == ""
 
 	switch {
-	case m.rank == desk && agency.isZero(): // a desk receives the cases of both levels
+	case m.rank == desk && agency.isZero(): // a desk receives cases for both levels
 		return ""
 	case m.rank != desk && (m.isOfCommune || agency.is(communeCommittee)):
 		return commune
@@ -145,23 +159,27 @@ func (m *mention) level() string {
 	return province
 }
 
-// endsWithAgency matches an actor such as "Lãnh đạo cơ quan", which means the procedure's own agency.
+// endsWithAgency matches a text such as "Lãnh đạo cơ quan" (leader of the agency), which refers to the agency that runs
+// the procedure.
 var endsWithAgency = pattern(`(?i)cơ quan\PL*$`)
 
-// isVague reports whether an actor describes a body instead of naming it, as "Cơ quan chuyên môn về đất đai" does, or
-// names one that the dictionary does not know.
+// isVague reports whether the agency in m cannot be identified, so that the user must be asked. Either the type of
+// agency is unknown, or the text only describes the agency, as in "Cơ quan chuyên môn về đất đai" (the agency
+// responsible for land). The written parameter is the text from which m was parsed.
 func (m *mention) isVague(written string) bool {
 	describesAgency := has(words(written), "co quan") && !endsWithAgency().MatchString(written)
 	return m.agency.kind == unknownKind || (m.agency.kind == anyAgency.kind && describesAgency)
 }
 
-// beginsWithKnownWords reports whether an actor begins with a rank or with the kind of a body.
+// beginsWithKnownWords reports whether the text starts with a known type of government body, or has a known job title
+// in its first four words.
 func beginsWithKnownWords(written string) bool {
 	kind, _, _ := syllablesOf(inFull(written)).kind()
 	return kind != "" || rankOf(firstWords(written, 4)) != ""
 }
 
-// namesActor reports whether a cell has a rank or a body among its first words.
+// namesActor reports whether cell seems to say who does a step: its first four words contain a job title, an agency or
+// a division. It is used to guess which column of a table lists the people responsible.
 func namesActor(cell string) bool {
 	beginning := firstWords(cell, 4)
 	if rankOf(beginning) != "" {
@@ -173,42 +191,45 @@ func namesActor(cell string) bool {
 	return namesAgency || !actor.division.isZero()
 }
 
-// namesBody reports whether an actor means the same people in every procedure. Otherwise it means the procedure's own.
+// namesBody reports whether a description of who does a step names the front desk, or a specific office or division.
+// Such a description means the same people in every procedure, so its role can be reused from any earlier import. In
+// contrast, "lãnh đạo" (leader) means different people in different procedures.
 func namesBody(written string) bool {
 	actor := readActor(written)
-	// The dictionary proposes an office for any words that it does not know, although they may name none.
+	// readActor makes an office out of any unrecognised words, so ignore the office unless the words are known.
 	namesOffice := actor.office() != "" && beginsWithKnownWords(written)
 	return actor.rank == desk || !actor.division.isZero() || namesOffice
 }
 
-// tier is how high an office stands.
+// tier is the position of an office in the government hierarchy. A greater value is a higher authority.
 type tier int
 
 const (
 	tierCommune    tier = iota
-	tierDepartment      // any agency of a province but its committee
-	tierProvince        // the province's committee
+	tierDepartment      // any provincial agency other than the People's Committee
+	tierProvince        // the province's People's Committee
 	tierMinistry
 )
 
-// ministry is the kind of body that a ministry is.
+// ministry is the body.kind of a ministry ("Bộ").
 const ministry = "bo"
 
-// highestTierIn returns the tier of the highest department, province's committee or ministry that the beginning of a
-// text names outside brackets, or else tierCommune.
+// highestTierIn returns the tier of the highest authority that text mentions: a ministry, the provincial government or
+// a provincial department. It returns tierCommune if text mentions none of these. It searches only the first 300
+// characters, and ignores text in parentheses.
 func highestTierIn(text string) tier {
 	highest := tierCommune
 	for rest := syllablesOf(text); len(rest) > 0; {
 		kind, _, length := rest.kind()
 		switch {
-		case rest[0] == strings.ToLower(rest[0]): // a name has a capital: "01 bộ hồ sơ" is a set of papers
+		case rest[0] == strings.ToLower(rest[0]): // a name is capitalised; "01 bộ hồ sơ" is a set of papers
 		case kind == ministry:
 			return tierMinistry
 		case kind == "so": // "Sở" is a department of the province
 			highest = max(highest, tierDepartment)
 		case body{kind: kind}.isCommittee():
-			// Committees exist at each level, and only the words after the kind tell the province's. Those are up to
-			// two syllables, as in "cấp tỉnh".
+			// Every level has a committee, so read the next two syllables, such as "cấp tỉnh" (provincial level), to
+			// see whether this is the province's.
 			if name := rest[:min(len(rest), length+2)]; propose(strings.Join(name, " ")).at == provinceCommittee {
 				highest = tierProvince
 			}
@@ -218,14 +239,17 @@ func highestTierIn(text string) tier {
 	return highest
 }
 
-// firstWords returns the first n words of a text.
 func firstWords(text string, n int) string {
 	list := strings.SplitN(text, " ", n+1)
 	return strings.Join(list[:min(len(list), n)], " ")
 }
 
-// RoleOf returns the role that an actor means by itself, such as "head@kinh_te". An actor that names an agency other
-// than a commune's committee, but no division, gets that agency as its body.
+// RoleOf returns the role for a Vietnamese description of who does a step. For example, "Trưởng phòng Kinh tế" (head of
+// the economic division) gives "head@kinh_te".
+//
+// If text names no division, the part after "@" is the agency: "Giám đốc Sở Y tế" (director of the Department of
+// Health) gives "signer@so_y_te". That part is omitted if text identifies no agency, or names a commune's People's
+// Committee.
 func RoleOf(text string) string {
 	proposed := propose(text)
 	if proposed.at == "" || proposed.at == commune || strings.Contains(proposed.owner, "@") {

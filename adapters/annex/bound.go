@@ -8,46 +8,51 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file has the limits that keep a hostile file within bounded memory and time. Package officefile bounds the
-// unpacking. From there on, the work is in proportion to the rows and the text, except within one table, whose rows
-// are tried against each other.
+// This file has the limits that stop a malicious file from using unbounded memory or time. Package officefile limits
+// the cost of unpacking. After that, the cost is proportional to the number of rows and the amount of text. The
+// exception is the rows of one table, which are compared with each other.
 
-// Limits on a file. A province's 2,000 procedures in one annex would stay within them.
+// Limits on the size of an imported file. They allow an annex that contains all 2,000 procedures of a province.
 const (
 	maxRows       = 50_000
 	maxTables     = 5000
-	maxColumns    = 32       // the others are ignored
-	maxCell       = 4000     // letters; the rest is cut off
+	maxColumns    = 32       // further columns are ignored
+	maxCell       = 4000     // characters; longer cells are truncated
 	maxText       = 16 << 20 // bytes in all cells together
-	maxLine       = 1 << 20  // bytes in a line of delimited text
-	maxSeparators = 1 << 20  // in delimited text
+	maxLine       = 1 << 20  // bytes in one line of a text file
+	maxSeparators = 1 << 20  // occurrences of each cell separator in a text file
 )
 
-// Limits on a table.
+// Limits on the table of one procedure.
 const (
-	// maxTableRows is far above what a procedure of maxSteps has, with its phases, notes and repeated headings.
+	// maxTableRows is the maximum number of rows in a table. It is far more than the limit on steps, to leave room for
+	// subheadings, notes and repeated header rows.
 	maxTableRows = 300
-	// maxClosingNotes is how many of the notes at the end of a table belong to it. Pages of forms may follow an annex.
+	// maxClosingNotes is the number of rows of notes that are kept at the end of a table. The limit is needed because
+	// pages of blank forms can follow the last table.
 	maxClosingNotes = 50
 )
 
-// Limits on a report.
+// Limits on the size of a [Report].
 const (
-	// maxListed is how many parts that are left out, and how many questions, [Report.Text] lists.
+	// maxListed is the maximum length of the lists of skipped parts and of questions in [Report.Text].
 	maxListed = 100
-	// maxReason is the most letters of a reason, which may be an error of the compiler that quotes whole cells.
+	// maxReason is the maximum length of LeftOut.Why, in characters. The reason can be a compiler error that quotes
+	// whole cells.
 	maxReason = 1000
 )
 
-// isTooLong reports whether a table has so many rows that it is left out, without a look at them.
+// isTooLong reports whether t has too many rows to be imported.
 func (t *table) isTooLong() bool { return len(t.rows) > maxTableRows }
 
-// dropDistantNotes ends a table at most maxClosingNotes rows after the last that is no note or heading.
+// dropDistantNotes truncates the notes and header rows at the end of t to maxClosingNotes rows. Pages of blank forms
+// can follow the last table of an annex, and would otherwise make that table too long to import.
 func (t *table) dropDistantNotes() {
 	t.rows = t.rows[:min(len(t.rows), t.ownEnd()+maxClosingNotes)]
 }
 
-// checkTextSize refuses delimited text that would take too much memory to split.
+// checkTextSize returns an error if text, the content of a CSV or similar file, would take too much memory to split
+// into cells.
 func checkTextSize(text string) error {
 	if strings.Count(text, "\n") > maxRows {
 		return officefile.ErrLarge
@@ -58,7 +63,7 @@ func checkTextSize(text string) error {
 		}
 	}
 
-	// The length of a line does not bound the cells of a row, which quoted line ends can carry through the whole file.
+	// Limit the separators too. A quoted cell can contain newlines, so one row can span any number of short lines.
 	for _, separator := range separators {
 		if strings.Count(text, string(separator)) > maxSeparators {
 			return officefile.ErrLarge
@@ -67,11 +72,11 @@ func checkTextSize(text string) error {
 	return nil
 }
 
-// textBudget counts bytes of text. The size of a file does not bound them, because some of its text is repeated, as
-// that of a merged cell is in each of its rows.
+// textBudget counts the bytes of text that an import has processed, to enforce maxText. Limiting the file size is not
+// enough, because some text is duplicated: a merged cell, for example, is copied into each row that it spans.
 type textBudget int
 
-// spend adds some texts. It returns an error once there are more than maxText bytes.
+// spend adds the lengths of texts to the count. It returns an error if the count then exceeds maxText.
 func (b *textBudget) spend(texts []string) error {
 	for _, text := range texts {
 		*b += textBudget(len(text))
@@ -82,7 +87,7 @@ func (b *textBudget) spend(texts []string) error {
 	return nil
 }
 
-// checkBookSize refuses a file with too many rows or too much text in all its sheets together, including hidden ones.
+// checkBookSize returns an error if book has too many rows or too much text in total. Hidden sheets count too.
 func checkBookSize(book *officefile.Book) error {
 	rows := 0
 	var budget textBudget
@@ -100,8 +105,8 @@ func checkBookSize(book *officefile.Book) error {
 	return nil
 }
 
-// checkTables refuses too many tables, and tables that share too much text. A shared row is read again for each table,
-// and copied into each procedure.
+// checkTables returns an error if there are too many tables, or if the rows that they share contain too much text. A
+// shared row, such as a common header, counts once for each table, because it is copied into each generated procedure.
 func checkTables(tables []*table) error {
 	if len(tables) > maxTables {
 		return i18n.NewError("the file has more than %d tables; split it into several", maxTables)
@@ -118,8 +123,12 @@ func checkTables(tables []*table) error {
 	return nil
 }
 
-// outsideRows returns the rows outside a table on which it depends: its parents, their headings and its own, and the
-// actor of each row that has one.
+// outsideRows returns the worksheet rows that a table depends on, but may share with other tables. The result can
+// contain duplicates. The rows are:
+//
+//   - the titles of the sections that enclose the table
+//   - the header rows above those titles, and above the table's own title
+//   - the rows of KindActor, which give the office and role for its steps
 func (t *table) outsideRows() []*entry {
 	shared := slices.Clone(t.parents)
 	for _, e := range slices.Concat(t.parents, []*entry{t.title}) {

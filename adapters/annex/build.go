@@ -12,25 +12,30 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// This file begins the second half of the import, which follows the marks of the worksheet and changes none.
+// This file is the entry point of the import's second stage, which builds procedures from a worksheet. This stage uses
+// the rows as they are classified, and never reclassifies them.
 
-// builder makes the report of a worksheet.
+// builder converts the tables of a worksheet into procedures, and collects the results in a [Report].
 type builder struct {
 	report *Report
 	opts   *Options
-	// names knows those of the published procedures and of the tables so far.
+	// names assigns procedure names that no published procedure or earlier table uses.
 	names *namer
-	// open and answered collect Report.Doubts and Report.Answered.
+	// open and answered collect the questions that ask the user to confirm the importer's uncertain guesses. They
+	// become Report.Questions and Report.Answered.
 	open, answered *questions
 }
 
-// build checks the worksheet and builds its procedures. It writes the open doubts into the worksheet's rows, and sets
-// opts.Decision to that of the report. hidden has the parts of the annex that were not read.
+// build converts each table in the worksheet into a procedure, and returns the import report. The hidden parameter
+// lists hidden sheets and rows, which the report shows as left out.
+//
+// Where the importer is unsure of a guess, it asks the user a question. build writes each unanswered question into the
+// worksheet rows that it concerns. It also sets opts.Decision to the legal decision that the procedures cite.
 func (w *Worksheet) build(ctx context.Context, hidden []omission, opts *Options) *Report {
 	structure := w.structure(opts.Level)
 
-	// "Quyết định số 15/QĐ-UBND" is cut to begin with its number, as the result of findDecision does. Otherwise an
-	// amendment would take the two spellings for different decisions.
+	// Shorten "Quyết định số 15/QĐ-UBND" to "15/QĐ-UBND", the form that findDecision returns. Otherwise a later import
+	// would treat the two spellings as different decisions.
 	given := decisionLead().ReplaceAllString(officefile.Clean(opts.Decision), "")
 	opts.Decision = cmp.Or(given, findDecision(structure.entries))
 
@@ -62,9 +67,10 @@ func (b *builder) leaveOut(line int, why i18n.Text) {
 	b.report.LeftOut = append(b.report.LeftOut, LeftOut{Line: line, Why: reason})
 }
 
-// addTables adds each table to the report, as a procedure or as left out, until ctx ends.
+// addTables converts each table in s into a procedure and adds it to the report. A table that cannot be converted is
+// listed in Report.LeftOut. It stops early if ctx is cancelled.
 func (b *builder) addTables(ctx context.Context, s *structure) {
-	// Without a heading no column has a meaning, so even rows that are marked as steps make no procedure.
+	// Without a header row the columns have no meanings, so even rows that are marked as steps cannot be read.
 	firstHeading := slices.IndexFunc(s.entries, func(e *entry) bool { return e.Kind == KindHeading })
 	if firstHeading < 0 {
 		b.leaveOut(1, i18n.T("no table of steps was found, and only tables are read; if the steps are in prose, copy them into a table; if there is a table, give its first row the kind «heading» in the worksheet"))
@@ -83,8 +89,9 @@ func (b *builder) addTables(ctx context.Context, s *structure) {
 	}
 }
 
-// leaveOutStrayRows reports what looks like part of a procedure, but belongs to no table. firstHeading is a position in
-// s.entries.
+// leaveOutStrayRows tells the user, through Report.LeftOut, about rows that look like part of a procedure but belong to
+// no table. Examples are steps above the first header row, and a title without steps. firstHeading is the index of the
+// first header row in s.entries.
 func (b *builder) leaveOutStrayRows(s *structure, firstHeading int) {
 	isHeadlessStep := func(e *entry) bool { return e.Kind == KindNote && e.hasLabel && len(e.filled()) > 2 }
 	if i := slices.IndexFunc(s.entries[:firstHeading], isHeadlessStep); i >= 0 {
@@ -98,16 +105,21 @@ func (b *builder) leaveOutStrayRows(s *structure, firstHeading int) {
 	}
 }
 
-// add adds the procedure of a table to the report, with its doubts. The error says why it cannot become one.
+// add converts t into a procedure, and adds it to the report. It returns an error if t cannot be converted.
+//
+// It also adds a question for the user about each guess that the importer is unsure of. An unanswered question
+// withholds the procedure from being saved, unless Options.Accept is set.
 func (b *builder) add(t *table) error {
-	// A table that is left out takes its name too, so that the names of the others stay when it is corrected.
+	// Reserve the name even if the table is rejected, so that correcting this table does not rename later tables.
 	name := b.names.take(procedureName(t.fullTitle(), t.codes()))
-	// The work of planning grows faster than the number of rows, so that is bounded first. checkFits limits the steps.
+	// Check the number of rows first, because the cost of t.plan grows faster than linearly.
 	if t.isTooLong() {
 		return errTooLong
 	}
 
-	if t.amendsImport() { // a part of an annex may lack the heading
+	// The table amends an earlier import. Fall back on that import's sector (such as land), because an excerpt of a
+	// document may lack the heading that names the sector.
+	if t.amendsImport() {
 		t.sector = cmp.Or(t.sector, t.amends.table.sector)
 	}
 
@@ -138,8 +150,8 @@ func (b *builder) add(t *table) error {
 	return nil
 }
 
-// lint returns the first error of a procedure's file, or nil if it compiles. Its children (C34) are left to
-// publishing, which can look them up.
+// lint compiles a procedure file and returns the first error, or nil. It ignores errors about references to child
+// procedures (code C34). Those references are checked on publishing, when the child procedures can be looked up.
 func lint(file []byte) error {
 	_, _, diags := source.Procedure("", file, nil)
 	for _, diag := range diags {
@@ -150,7 +162,8 @@ func lint(file []byte) error {
 	return nil
 }
 
-// procedure returns the plan as a new procedure.
+// procedure generates the YAML file for p, as a new procedure with the given name. The result also describes the steps
+// and total time for the import report.
 func (p *outline) procedure(name string, opts *Options) Procedure {
 	result := Procedure{
 		Line:    p.line(),
@@ -170,7 +183,7 @@ func (p *outline) procedure(name string, opts *Options) Procedure {
 		result.Sums = append(result.Sums, Sum{Class: b.class, Steps: b.steps.String(), Total: total, IsRight: b.isRight()})
 
 		switch {
-		case total == "": // the report gives only a published total, although the file falls back on the sum
+		case total == "": // the table states no total, so report none, although the YAML file uses the sum of the steps
 		case b.class == ordinary:
 			result.Total = &total
 		default:
@@ -196,7 +209,7 @@ func (p *outline) procedure(name string, opts *Options) Procedure {
 	return result
 }
 
-// listActors returns the actors in the order of their rows.
+// listActors returns the distinct descriptions of who does a step, each with its office and role, in worksheet order.
 func (s *structure) listActors() []Actor {
 	actors := []Actor{}
 	for _, e := range s.actors {
@@ -206,7 +219,9 @@ func (s *structure) listActors() []Actor {
 	return actors
 }
 
-// readings returns what the cells of each row say, for a worksheet with so many rows.
+// readings returns a [Reading] for each worksheet row, which shows the user how the row's cells were interpreted. The
+// count parameter is the number of rows in the worksheet. The offices and roles are added later, by
+// [outline.completeReadings].
 func (s *structure) readings(count int) []Reading {
 	readings := slices.Repeat([]Reading{{Heading: -1}}, count)
 	for _, e := range s.entries {
@@ -218,22 +233,24 @@ func (s *structure) readings(count int) []Reading {
 		reading.TimeIn = maps.Clone(e.times)
 		delete(reading.TimeIn, ordinary)
 
-		if e.heading != nil { // the rows above the first heading keep -1
+		if e.heading != nil { // rows above the first header row keep -1
 			reading.Heading = e.heading.index
 		}
-		// The row of KindColumns is not among the entries, so its heading fills in its reading.
+		// s.entries omits rows of KindColumns, so fill in such a row together with its header row.
 		if e.Kind == KindHeading {
 			readings[e.columns.index].Heading = e.index
 		}
 	}
-	// The rows of KindActor are not among the entries either.
+	// s.entries also omits rows of KindActor.
 	for _, actor := range s.actors {
 		readings[actor.index].Actor = actor.actor
 	}
 	return readings
 }
 
-// completeReadings adds the roles of the states to the readings of their rows.
+// completeReadings adds the office and role of each step to the readings, which show the user how the worksheet's rows
+// were interpreted. The slice is indexed by worksheet row. A waiting period has no role, so its Owner says what ends
+// the wait: "applicant" or "date".
 func (p *outline) completeReadings(readings []Reading) {
 	for _, s := range p.states {
 		for _, e := range s.rows {
@@ -244,8 +261,11 @@ func (p *outline) completeReadings(readings []Reading) {
 	}
 }
 
-// showQuestions writes the questions into their rows, as long as the cell has room. A parent that states the total has a
-// question for each of its cases.
+// showQuestions copies the importer's questions for the user into the worksheet, so that each question appears beside
+// the rows that it concerns. It appends the text to the Question field of those rows.
+//
+// It stops adding to a row once the field has maxCell bytes, because a title shared by many tables can get a question
+// from each table.
 func (w *Worksheet) showQuestions(questions []Question) {
 	for _, question := range questions {
 		for _, i := range question.Rows {

@@ -10,31 +10,38 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Catalogue holds the published procedures that an annex may amend, with the answers that were given when they were
-// imported. The zero Catalogue is empty.
+// Catalogue holds the published procedures that an import may amend. It includes the corrections that users made when
+// those procedures were imported, so that [Read] need not ask the same questions again. Create a Catalogue with
+// [LoadCatalogue]. The zero value is an empty catalogue.
 type Catalogue struct {
 	procedures []*published
-	divisions  []view.Choice // as in [view.Catalogue]
+	divisions  []view.Choice // the units that provinces define for all their communes; see [view.Catalogue]
 }
 
-// published is the version of a procedure on which its amendment builds.
+// published is an existing procedure that an import may amend. It holds the version on which the amendment will be
+// based.
 type published struct {
 	source.Heading
 	file        []byte
 	next        int  // the first free version number
-	isAdopted   bool // some district runs it or has scheduled it
-	isWithdrawn bool // its decision was withdrawn
+	isAdopted   bool // some district runs this version or is scheduled to run it
+	isWithdrawn bool // the legal decision behind this version was withdrawn
 
-	// formerDecisions are those of the earlier versions, folded.
+	// formerDecisions lists the legal decisions that earlier versions cite, normalised by [i18n.Fold].
 	formerDecisions []string
 
-	// table is the procedure that the rows under the file's key annex describe. It is nil for a file without them.
+	// table holds the rows from which this version was imported, which the file stores under the key "annex". It is nil
+	// if the file has no valid stored rows.
 	table *table
 }
 
-// LoadCatalogue reads the listed procedures with find, which is the method Procedure of an engine's client. Of
-// each procedure it takes the highest version that is in force, is scheduled, or names a decision and is not withdrawn.
-// If there is none, it takes the highest. It stops at the first error of find, and returns that.
+// LoadCatalogue loads the published procedures that an import may amend, for use as Options.Catalogue. The listed
+// parameter names all published versions, and the find function fetches one of them. For find, pass the Procedure
+// method of an engine client. LoadCatalogue returns the first error from that function.
+//
+// Amendments are based on the highest official version of each procedure, so only that version is loaded. A version is
+// official if a district runs it or is scheduled to, or if it cites a legal decision and has not been withdrawn. If no
+// version is official, the highest version is loaded.
 func LoadCatalogue(
 	ctx context.Context,
 	listed view.Catalogue,
@@ -49,8 +56,8 @@ func LoadCatalogue(
 	for _, name := range slices.Sorted(maps.Keys(versionsOf)) {
 		versions := versionsOf[name]
 
-		// An amendment should not inherit from a later version that was withdrawn or was only a draft. A version that
-		// names a decision is official even if no district runs it, as may be so for one of the province.
+		// An amendment must not inherit from a later version that was withdrawn or was only a draft. A version that
+		// cites a decision is official even if no district runs it, as can happen with a provincial procedure.
 		last := versions[len(versions)-1]
 		base := last
 		for _, v := range versions {
@@ -64,10 +71,10 @@ func LoadCatalogue(
 		if err != nil {
 			return Catalogue{}, err
 		}
-		// The next version needs a free number, so it follows the last one even if it builds on an earlier one.
+		// Number the next version after the last version, even if it is based on an earlier version.
 		added := catalogue.add(doc.File, last.Version+1, base.IsAdopted)
 		added.isWithdrawn = base.IsWithdrawn
-		// The decisions of the earlier versions let an import notice that its annex has been superseded.
+		// Record the earlier decisions, so that an import can detect that its annex has been superseded.
 		for _, v := range versions {
 			if v.Version < base.Version && v.Decision != "" {
 				added.formerDecisions = append(added.formerDecisions, i18n.Fold(v.Decision))
@@ -77,7 +84,8 @@ func LoadCatalogue(
 	return catalogue, nil
 }
 
-// add adds a published file to the catalogue.
+// add parses a published procedure file and adds it to the catalogue. The next parameter is the procedure's first free
+// version number. The isAdopted parameter says whether any district runs this version, or is scheduled to run it.
 func (c *Catalogue) add(file []byte, next int, isAdopted bool) *published {
 	p := &published{Heading: source.ReadHeading(file), file: file, next: next, isAdopted: isAdopted}
 	p.table = keptTable(source.Read(file).Annex(), p.Level)
@@ -85,7 +93,7 @@ func (c *Catalogue) add(file []byte, next int, isAdopted bool) *published {
 	return p
 }
 
-// names returns a new set of the names of the published procedures.
+// names returns the names of the procedures in c, as a set that the caller may modify.
 func (c Catalogue) names() map[string]bool {
 	names := map[string]bool{}
 	for _, p := range c.procedures {
@@ -94,7 +102,7 @@ func (c Catalogue) names() map[string]bool {
 	return names
 }
 
-// imported returns the procedures that have kept their rows.
+// imported returns the procedures that still store the table rows from which they were imported.
 func (c Catalogue) imported() []*published {
 	return filter(c.procedures, func(p *published) bool { return p.table != nil })
 }

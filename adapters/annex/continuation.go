@@ -5,34 +5,36 @@ import (
 	"slices"
 )
 
-// continuation pairs the rows of a table with those of the procedure that it amends. Neither list has the title or a
-// heading.
+// continuation matches the rows of a newly imported table with the rows of its previous version, like a diff. The
+// importer uses it to carry the user's earlier corrections over to the new table. The rows field holds the new rows,
+// and former holds the old rows. Both omit the title and header rows.
 type continuation struct {
 	table  *table
 	rows   []*entry
 	former []*entry
-	origin []int // for each of rows, the index in former of the row that it continues, or -1
+	origin []int // origin[i] is the index in former of the match for rows[i], or -1
 }
 
-// How alike a row and a former row are. Rows that are neither have 0.
+// Scores for how well a new table row matches an old row. Unrelated rows score 0.
 const (
-	sameText = 2 // the same actor and duty
-	sameRow  = 3 // see [entry.isSameAs]
+	sameText = 2 // the same person and task, but a different time limit
+	sameRow  = 3 // unchanged; see [entry.isSameAs]
 )
 
-// newContinuation pairs the rows of a table with the kept rows of the procedure that it amends, which must have some.
+// newContinuation matches each row of t with the corresponding row, if any, in the previous version of the table. The
+// previous version, t.amends.table, must not be nil.
 func newContinuation(t *table) *continuation {
-	// Headings repeat wherever a page breaks, and the answers about them are reused separately: see reuseOwnColumns.
+	// Skip header rows, because they repeat at every page break. reuseOwnColumns handles them.
 	isBody := func(row *entry) bool { return row.Kind != KindHeading }
 	c := &continuation{table: t, rows: filter(t.rows, isBody), former: filter(t.amends.table.rows, isBody)}
 	c.origin = slices.Repeat([]int{-1}, len(c.rows))
 	weights := c.weights()
 
-	// Tables repeat rows, as when each phase begins at the desk. Pairing in order tells them apart.
+	// Match in order first, because a table can contain identical rows, as when each phase begins at the desk.
 	c.pairInOrder(weights)
 
-	// The pairs that remain are of rows that have moved. Unchanged rows choose first, so that a row which only has the
-	// same text does not take their former row.
+	// Then match rows that have moved. Unchanged rows go first, so that they do not lose their match to a row that only
+	// has the same text.
 	for _, weight := range []int{sameRow, sameText} {
 		for i := range c.rows {
 			for j := range c.former {
@@ -45,7 +47,9 @@ func newContinuation(t *table) *continuation {
 	return c
 }
 
-// weights returns how alike each row is to each former row.
+// weights scores how well each row of a newly imported table matches each row of its previous version. Element [i][j]
+// compares c.rows[i] with c.former[j]. The score is sameRow for an unchanged row, sameText if only the time limit
+// differs, and otherwise 0.
 func (c *continuation) weights() [][]int {
 	var formerTexts []string
 	for _, former := range c.former {
@@ -59,11 +63,11 @@ func (c *continuation) weights() [][]int {
 		for j, former := range c.former {
 			switch {
 			case row.Key != former.Key && text != formerTexts[j]:
-				// This is a shortcut for most pairs: the cases below need the same key or the same text.
+				// Fast path: the cases below require the same key or the same text.
 			case row.isSameAs(former):
 				weights[i][j] = sameRow
 			case text != "" && text == formerTexts[j]:
-				// Only the times differ. Two rows without any words, such as bare amounts, are not alike for that.
+				// Only the times differ. Rows without any words, such as bare durations, do not count as matching.
 				weights[i][j] = sameText
 			}
 		}
@@ -71,10 +75,13 @@ func (c *continuation) weights() [][]int {
 	return weights
 }
 
-// pairInOrder finds the pairs with the highest sum of weights that keep the order of the rows. That is a longest common
-// subsequence.
+// pairInOrder matches the rows of a newly imported table with the rows of its previous version, keeping both in order,
+// as a diff does. It records the matches in c.origin.
+//
+// The score weights[i][j] says how well new row i matches old row j. pairInOrder maximises the total score, using the
+// algorithm for a longest common subsequence.
 func (c *continuation) pairInOrder(weights [][]int) {
-	// best[i][j] is the highest weight for rows[i:] and former[j:].
+	// best[i][j] is the highest total weight for c.rows[i:] and c.former[j:].
 	best := make([][]int, len(c.rows)+1)
 	best[len(c.rows)] = make([]int, len(c.former)+1)
 	for i := range slices.Backward(c.rows) {
@@ -88,26 +95,28 @@ func (c *continuation) pairInOrder(weights [][]int) {
 	for i < len(c.rows) && j < len(c.former) {
 		switch {
 		case weights[i][j] > 0 && best[i][j] == best[i+1][j+1]+weights[i][j]:
-			// A pair of weight 0 may reach the best sum too, but its rows have nothing in common.
+			// Require a positive weight, because a pair of unrelated rows can also reach the best total.
 			c.origin[i] = j
 			i++
 			j++
 		case best[i][j] == best[i][j+1]:
-			// The former row is gone, or has moved. If either row could be skipped, the choice is arbitrary.
+			// The old row was removed or moved. If either row could be skipped, the choice is arbitrary.
 			j++
-		default: // the row is new, or has moved
+		default: // the new row was added or moved
 			i++
 		}
 	}
 }
 
-// isUnchanged reports whether row i is the same as the former row that it continues.
+// isUnchanged reports whether c.rows[i] was in the previous version of the table, and has not changed.
 func (c *continuation) isUnchanged(i int) bool {
 	return c.origin[i] >= 0 && c.rows[i].isSameAs(c.former[c.origin[i]])
 }
 
-// reuse gives the table the former answers, and adds the rows to insert or remove to changes. It reports whether the
-// steps are unchanged, so that the officer's check of the total (Row.IsChecked) still holds.
+// reuse copies the user's corrections and confirmations from the previous version of the table to the new version. It
+// records in changes any rows that must be inserted or removed.
+//
+// keepsSum is true if no step has changed, so that the user's earlier confirmation of the total time still applies.
 func (c *continuation) reuse(changes rowChanges) (keepsSum bool) {
 	for i, row := range c.rows {
 		if c.origin[i] >= 0 {
@@ -115,17 +124,17 @@ func (c *continuation) reuse(changes rowChanges) (keepsSum bool) {
 		}
 	}
 
-	// Which checks lapse depends on which rows are steps, and that is settled only after the loop above.
+	// This must follow the loop above, which can change which rows are steps.
 	keepsSum = !c.hasChangedStep()
 	firstStep := slices.IndexFunc(c.rows, func(row *entry) bool { return row.Kind == KindStep })
 	for i, row := range c.rows {
-		// The check of a total accepted it for the former steps. A note above the steps may state the total too.
+		// The user confirmed the total only for the old steps. A note above the steps can also state the total.
 		mayStateTotal := row.Kind == KindTotal || (row.Kind == KindNote && i < firstStep)
 		if mayStateTotal && !keepsSum {
 			row.IsChecked = false
 		}
-		// A new step after the deciding one may be where the result is signed. Without the mark, completeDecision
-		// proposes the deciding step afresh.
+		// A new step after the deciding step may be where the result is now signed. Clear Decides, so that
+		// completeDecision chooses the deciding step again.
 		if row.Decides && c.hasNewStepAfter(i, c.origin[i]) {
 			row.Decides = false
 			row.IsChecked = false
@@ -139,19 +148,22 @@ func (c *continuation) reuse(changes rowChanges) (keepsSum bool) {
 	return keepsSum
 }
 
-// takeOver gives a row the answers of the former row that it continues.
+// takeOver copies the user's earlier corrections, such as the row's kind and role, to e, a row of a newly imported
+// table. The former parameter is the matching row in the previous version of the table. The row is either unchanged
+// since that version, or has a new time limit. If it has changed, only the corrections that still apply are copied.
 func (e *entry) takeOver(former *entry) {
 	isUnchanged := e.isSameAs(former)
-	if isUnchanged { // in a changed row, the former cells would undo the annex's change
+	if isUnchanged { // for a changed row, copying the old cells would undo the change
 		e.takeCorrections(former)
 	}
 
-	// An owner means one thing in a step and another in a wait, so the kind comes along with it. Any other kind was
-	// chosen for the row as it stood, and a changed row keeps the new guess.
+	// A step stays a step, and a wait stays a wait, even if the row has changed. Otherwise the Owner that is copied
+	// below would change its meaning: it is a role in a step, but says what ends a wait. Any other kind was chosen for
+	// the old text, so a changed row keeps its newly guessed kind.
 	if isUnchanged || former.Kind == KindStep || former.Kind == KindWait {
 		e.Kind = former.Kind
 	}
-	if e.Kind != former.Kind { // the former marks were given for another kind of row
+	if e.Kind != former.Kind { // the old values were meant for another kind of row
 		return
 	}
 
@@ -160,14 +172,15 @@ func (e *entry) takeOver(former *entry) {
 	e.Decides = former.Decides
 	e.Issues = former.Issues
 
-	// A check accepts the row as it stood, so it lapses when the row changes. That of the deciding step stays, because
-	// who decides does not depend on the time. But if the new time is unclear, the check would close that doubt too.
+	// IsChecked means that the user has confirmed the row, so that no questions are asked about it. A changed row must
+	// be confirmed again. The step that signs the result stays confirmed, because a new time limit does not change who
+	// signs. However, it loses the confirmation if the new limit is unclear, so that the user is asked about the limit.
 	isUnclear := func(l limit) bool { return l.isUnclear }
 	stillDecides := former.Decides && !slices.ContainsFunc(slices.Collect(maps.Values(e.limits)), isUnclear)
 	e.IsChecked = former.IsChecked && (isUnchanged || stillDecides)
 }
 
-// hasChangedStep reports whether the annex has added, changed or dropped a step.
+// hasChangedStep reports whether any step has been added, changed or removed since the previous version of the table.
 func (c *continuation) hasChangedStep() bool {
 	for i, row := range c.rows {
 		if row.isWork() && !c.isUnchanged(i) {
@@ -177,7 +190,8 @@ func (c *continuation) hasChangedStep() bool {
 
 	for j, former := range c.former {
 		i := slices.Index(c.origin, j)
-		isKept := former.Key == "" || (i >= 0 && c.isUnchanged(i)) // what the officer added is restored
+		// A row without a key was added by the user. It counts as kept, because restoreAddedRows restores it.
+		isKept := former.Key == "" || (i >= 0 && c.isUnchanged(i))
 		if former.isWork() && !isKept {
 			return true
 		}
@@ -185,7 +199,8 @@ func (c *continuation) hasChangedStep() bool {
 	return false
 }
 
-// hasNewStepAfter reports whether a step follows row i that did not follow former row j.
+// hasNewStepAfter reports whether a row has gained a later step since the previous version of the table. The step may
+// be new, or may have moved down past the row. The row is at index i in c.rows, and was at index j in c.former.
 func (c *continuation) hasNewStepAfter(i, j int) bool {
 	for later := i + 1; later < len(c.rows); later++ {
 		if c.rows[later].isWork() && c.origin[later] < j {
@@ -195,7 +210,9 @@ func (c *continuation) hasNewStepAfter(i, j int) bool {
 	return false
 }
 
-// correctParents gives the unchanged parent titles their former corrections.
+// correctParents reapplies the user's corrections from the previous import to the table's parent titles. For example,
+// title "2" is the parent of a table titled "2.1". A title is skipped if the official document has changed it since
+// that import.
 func (c *continuation) correctParents() {
 	formerParents := c.table.amends.table.parents
 	for _, parent := range c.table.parents {
@@ -205,7 +222,10 @@ func (c *continuation) correctParents() {
 	}
 }
 
-// reuseTitle gives the title the answers of the former one, if it is the same row.
+// reuseTitle copies the user's corrections from the previous import to the table's title row, if the official document
+// still has the same title.
+//
+// The keepsSum parameter says whether the table's steps, and thus the sum of their time limits, are unchanged too.
 func (c *continuation) reuseTitle(keepsSum bool) {
 	title := c.table.title
 	former := c.table.amends.table.title
@@ -215,21 +235,28 @@ func (c *continuation) reuseTitle(keepsSum bool) {
 
 	title.takeCorrections(former)
 	title.At = former.At
-	// The check accepted a total that is missing or stands in the title, and must not hide a new doubt about the match.
+	// IsChecked means that the user has confirmed the title row, which suppresses all questions about that row. These
+	// include the question about the total time, if the total is missing or is stated in the title. Drop the
+	// confirmation if the steps have changed, or if the importer must ask which procedure the table amends.
 	title.IsChecked = former.IsChecked && keepsSum && c.table.amendsQuestion.IsZero()
 }
 
-// restoreAddedRows adds to changes the former rows that no annex has published and that the table still needs. The
-// officer or the guess had added them. [continuation.placeOf] says where each goes.
+// restoreAddedRows carries over rows that were added during the previous import, such as a missing total that the user
+// supplied. These rows are not in the official document, so they would otherwise be lost. It schedules the insertions
+// in the changes parameter, and skips rows that are no longer needed.
+//
+// The keepsSum parameter says whether the table's steps are unchanged. If they have changed, the user must confirm a
+// restored total again.
 func (c *continuation) restoreAddedRows(changes rowChanges, keepsSum bool) {
 	for j, former := range c.former {
-		// A row with a key came from the former annex, so the new annex decides whether it stays. A row that is paired
-		// is in the table already, as when the guess has inserted the same wait again.
+		// Skip a row that has a Key, because it came from the old document and was not added. Also skip a row that has
+		// a match in the new table, as when the importer has inserted the same wait again.
 		if former.Key != "" || slices.Contains(c.origin, j) {
 			continue
 		}
 
-		// The guess inserts a wait for the sake of the phase after it, so it must not outlive that row.
+		// The importer inserted this wait because the next row was the subheading of a new group of steps. Drop the
+		// wait if that subheading is gone.
 		if former.duty == impliedWait && !slices.Contains(c.origin, j+1) {
 			continue
 		}
@@ -239,8 +266,8 @@ func (c *continuation) restoreAddedRows(changes rowChanges, keepsSum bool) {
 			continue
 		}
 
-		// Its marks lapse as in reuse: the check of a total if the steps have changed, and the decision if a new step
-		// follows, which may be where the result is signed.
+		// The user's confirmation of a total (IsChecked) no longer holds if the steps have changed. A step may no
+		// longer be the one that signs the result (Decides) if a new step follows it.
 		restored := *former.Row
 		if restored.Kind == KindTotal && !keepsSum {
 			restored.IsChecked = false
@@ -250,8 +277,8 @@ func (c *continuation) restoreAddedRows(changes rowChanges, keepsSum bool) {
 			restored.IsChecked = false
 		}
 
-		// The row takes the order of the columns from its neighbour. At the end of the table no row follows it, so it
-		// goes after the last one.
+		// Arrange the cells in the column order of the neighbouring row. At the end of the table the neighbour is the
+		// last row, so insert after it.
 		neighbour := c.rows[min(place, len(c.rows)-1)]
 		index := neighbour.index
 		if place == len(c.rows) {
@@ -261,8 +288,11 @@ func (c *continuation) restoreAddedRows(changes rowChanges, keepsSum bool) {
 	}
 }
 
-// placeOf returns the index in rows before which former row j belongs: that of the next former row that is still there.
-// If there is none, it is the index after the last step or total.
+// placeOf decides where to put a row that is carried over from the previous version of the table. The row is
+// c.former[j], and the result is an index in c.rows, the rows of the new version.
+//
+// It looks at the rows that used to follow the row, and returns the position of the first one that still exists (as
+// recorded in c.origin). If all are gone, the row goes after the last step or total.
 func (c *continuation) placeOf(j int) int {
 	for next := j + 1; next < len(c.former); next++ {
 		if i := slices.Index(c.origin, next); i >= 0 {
@@ -278,7 +308,11 @@ func (c *continuation) placeOf(j int) int {
 	return len(c.rows)
 }
 
-// isSuperseded reports whether the annex now prints the total or the wait that a former row had supplied at a place.
+// isSuperseded reports whether a row that was added during the previous import is no longer needed. The user or the
+// importer may add a total or a waiting period that the official document lacks. A new edition of the document may then
+// supply its own total, or its own wait between the same two steps.
+//
+// The former parameter is the added row. The place parameter is the index in c.rows at which it would be reinserted.
 func (c *continuation) isSuperseded(former *entry, place int) bool {
 	before, after := c.stepsAround(place)
 	for i, row := range c.rows {
@@ -291,11 +325,11 @@ func (c *continuation) isSuperseded(former *entry, place int) bool {
 	return false
 }
 
-// isNewlyPrinted reports whether row i is in the annex, and continues no former row.
+// isNewlyPrinted reports whether c.rows[i] comes from the official document and has no match in the previous version.
 func (c *continuation) isNewlyPrinted(i int) bool { return c.origin[i] < 0 && c.rows[i].Key != "" }
 
-// stepsAround returns the index of the last step before a place in rows, or -1, and that of the first step from there
-// on, or the number of rows.
+// stepsAround returns the indexes of the nearest steps on either side of an index in c.rows. The first result is the
+// last step before that index, or -1. The second result is the first step at or after that index, or len(c.rows).
 func (c *continuation) stepsAround(place int) (before, after int) {
 	before = place - 1
 	for before >= 0 && !c.rows[before].isWork() {
@@ -309,8 +343,12 @@ func (c *continuation) stepsAround(place int) (before, after int) {
 	return before, after
 }
 
-// dropRemovedWaits removes the waits that the guess has inserted again between two steps that it knew already. The
-// former rows lack such a wait only if the officer has removed or reworded it.
+// dropRemovedWaits prevents a deleted waiting period from coming back on every import. The importer inserts a wait
+// wherever a table seems to imply one, and the user may delete or reword that wait.
+//
+// An inserted wait is a row without a Key. Suppose that it has no match in the previous version of the table, although
+// the rows around it are not new. The user must then have rejected it, so dropRemovedWaits schedules it for removal in
+// the changes parameter.
 func (c *continuation) dropRemovedWaits(changes rowChanges) {
 	for i, row := range c.rows {
 		if row.Key != "" || c.origin[i] >= 0 {

@@ -8,10 +8,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file says which step decides. The guess proposes that step, and the check compares it with the marked one. A
-// step that is too early would let a result leave before its decision, so whatever leaves room for that is asked about.
+// This file finds the deciding step, in which the final result is signed. No result can be handed over before that
+// step, so choosing too early a step could release an unsigned result. The importer therefore asks the user whenever a
+// later step might be the deciding step.
 
-// decidingStep returns the first step that is marked as deciding, or nil.
+// decidingStep returns the first step that is marked as signing the final result, or nil if there is none.
 func (t *table) decidingStep() *entry {
 	for _, step := range t.steps() {
 		if step.Decides {
@@ -21,19 +22,23 @@ func (t *table) decidingStep() *entry {
 	return nil
 }
 
-// proposeDecision returns the step that seems to decide, and whether that is beyond doubt. It is so for the last
-// signer, if only delivery follows, the signer does not pass the case on, and no higher office may have the last word.
+// proposeDecision guesses the step in which the final result is signed. The roles map gives the role that does each
+// step.
+//
+// If isSure is false, the user is asked to confirm the guess. isSure is true only if the step is the last one done by a
+// signer, and all later steps merely deliver the result. There must also be no sign that the case goes on to another
+// authority.
 func (t *table) proposeDecision(roles map[*entry]role) (proposed *entry, isSure bool) {
 	steps := t.steps()
-	// A final hand-over is set aside, whatever came before it. A table's only step has to decide all the same.
+	// Ignore a final step that only hands over the result, unless it is the table's only step.
 	if last := steps[len(steps)-1]; len(steps) > 1 && mayBeHandOver(last, roles[last]) {
 		steps = steps[:len(steps)-1]
 	}
 
 	signers := filter(steps, func(e *entry) bool { return roles[e].rank() == procedure.RankSigner })
 	workers := filter(steps, func(e *entry) bool { return !roles[e].onlyDelivers() })
-	// The candidate is the last signer. Without a signer it is the last step of somebody who examines the case, and in
-	// a table of only the desk and clerks the last step that is left.
+	// Prefer the last signer's step. Without a signer, take the last step of anybody who examines the case. If there
+	// are only the desk and clerks, take the last remaining step.
 	candidates := steps
 	switch {
 	case len(signers) > 0:
@@ -43,8 +48,8 @@ func (t *table) proposeDecision(roles map[*entry]role) (proposed *entry, isSure 
 	}
 	candidate := candidates[len(candidates)-1]
 
-	// A later step that does more than deliver may be the real decision. The last such step is proposed, because one
-	// that is too early would let a result leave undecided.
+	// A later step that does more than deliver may be the real decision. Choose the last such step, because choosing
+	// too early a step could release an unsigned result.
 	later := steps[slices.Index(steps, candidate)+1:]
 	for _, step := range slices.Backward(later) {
 		if !t.isDelivery(step, candidate, roles) {
@@ -57,8 +62,12 @@ func (t *table) proposeDecision(roles map[*entry]role) (proposed *entry, isSure 
 	return candidate, !t.mayGoHigher(candidate) && !t.mayOnlyHandOver(candidate, signers)
 }
 
-// examinerBefore returns the name of the step whose actor may not also decide: the last of an officer, who drafts the
-// result, or else that of a head. It returns "" if the table gives both steps to one role, or another office decides.
+// examinerBefore returns the name of the step in which the case is examined before the result is signed, or "" if there
+// is none. The deciding parameter is the signing step. The name is written to that step's "not_by" key, which forbids
+// one person to do both steps.
+//
+// It chooses the last earlier step that is done by an officer, or failing that, by the head of a division. Both steps
+// must belong to the office that runs the procedure, and must have different roles.
 func (p *outline) examinerBefore(deciding *state) string {
 	for _, rank := range []string{procedure.RankOfficer, procedure.RankHead} {
 		for _, s := range slices.Backward(p.states[:slices.Index(p.states, deciding)]) {
@@ -71,15 +80,18 @@ func (p *outline) examinerBefore(deciding *state) string {
 	return ""
 }
 
-// earlyHandOver returns a step of the desk or a clerk that says it hands over the result before the decision, or nil.
+// earlyHandOver detects steps that are in the wrong order. It returns a step in which the front desk or a clerk gives
+// the result to the applicant before the result is signed, or nil if there is no such step. It searches backwards from
+// the signing step, and stops at a waiting period.
 func (p *outline) earlyHandOver() *entry {
 	deciding := slices.IndexFunc(p.states, func(s *state) bool { return s.row().Decides })
 	for _, s := range slices.Backward(p.states[:deciding]) {
-		if s.isWait() { // what is handed over before a wait is an intermediate result
+		if s.isWait() { // anything handed over before a wait is only an intermediate result
 			return nil
 		}
 
-		// Only the first words count, because the desk's own name, "tiếp nhận và trả kết quả", has them too.
+		// Look for the words "return the result" only at the start of the task. They also occur in the front desk's own
+		// name, "tiếp nhận và trả kết quả" (receiving and returning results).
 		if s.onlyDelivers() && begins(words(unnumbered(s.row().duty)), "tra ket qua", "trao ket qua", "giao ket qua") {
 			return s.row()
 		}
@@ -87,14 +99,18 @@ func (p *outline) earlyHandOver() *entry {
 	return nil
 }
 
-// mayGoHigher reports whether the last signer's step, or a later one, names an office above that signer. An annex need
-// not have a row for the office to which it sends the case.
+// mayGoHigher reports whether the case might go on to a higher authority after the table's last signer has signed. The
+// importer then cannot be sure that this signature is the final decision. The signature parameter is the last signer's
+// step.
+//
+// It searches that step and the later steps for a mention of a higher authority. For example, a task may say "send to
+// the ministry", although the table lists no step for the ministry.
 func (t *table) mayGoHigher(signature *entry) bool {
 	steps := t.steps()
 	signedIn := t.tierOf(signature)
 	for _, step := range steps[slices.Index(steps, signature):] {
 		named := highestTierIn(step.duty)
-		// The desk of a higher office only delivers, like any other.
+		// Ignore the front desk of a higher office, because a desk only delivers results.
 		if step != signature && t.markedRole(step).owner != desk {
 			named = max(named, highestTierIn(step.actor))
 		}
@@ -105,14 +121,17 @@ func (t *table) mayGoHigher(signature *entry) bool {
 	return false
 }
 
-// mayOnlyHandOver reports whether the last signer is a bare committee, after a signer of a higher office. Such a
-// committee often only brings that office's result to the applicant.
+// mayOnlyHandOver reports whether a step that looks like the final signature may only pass on a result that was signed
+// earlier. For example, the province signs, and a later step lists just "UBND xã" (the commune's government).
+//
+// The signers parameter lists the steps that are done by signers, and the last parameter is the final one. The result
+// is true if that step gives no job title, and another signer belongs to a higher office.
 func (t *table) mayOnlyHandOver(last *entry, signers []*entry) bool {
 	isHigher := func(signer *entry) bool { return t.tierOf(signer) > t.tierOf(last) }
 	return last.namesNoRank() && slices.ContainsFunc(signers, isHigher)
 }
 
-// tierOf returns the tier of the office that does a step.
+// tierOf returns the position in the government hierarchy of the office that does step.
 func (t *table) tierOf(step *entry) tier {
 	at := t.markedRole(step).at
 	switch {
@@ -126,18 +145,31 @@ func (t *table) tierOf(step *entry) tier {
 	return tierCommune
 }
 
-// mayBeHandOver reports whether the last step of a table counts as delivery, whatever came before it.
+// mayBeHandOver reports whether the last step of a table seems only to hand the result to the applicant. Such a step is
+// ignored when guessing which step signs the result. The who parameter is the role that does the step.
+//
+// The step must be done at the front desk, or have no time limit. It must not be done by a signer, nor submit the case
+// to somebody else.
 func mayBeHandOver(last *entry, who role) bool {
 	if who.rank() == procedure.RankSigner || passesOn(last) {
 		return false
 	}
 
-	// A time that the total does not count is still a time.
+	// Test the limit's amount, not its counted minutes. Those are 0 if the limit is excluded from the procedure's total
+	// time, although the step does have a limit.
 	time := last.limits[ordinary]
 	return who.owner == desk || (time.amount.isZero() && !time.isUnclear)
 }
 
-// isDelivery reports whether a step after a signature only brings the result to the applicant.
+// isDelivery reports whether a step that comes after the signing step seems only to deliver the signed result. Any
+// other late step might be the real final decision. The signature parameter is the signing step, and the roles map says
+// who does each step.
+//
+// A step counts as delivery if all of these hold:
+//
+//   - It is done by the front desk, a clerk, or a role that already had the case before the signature.
+//   - It takes at most one day, and no waiting period separates it from the signature.
+//   - It does not submit the case to somebody else.
 func (t *table) isDelivery(step, signature *entry, roles map[*entry]role) bool {
 	signedAt := slices.Index(t.rows, signature)
 	hasSameRole := func(e *entry) bool { return e.Kind == KindStep && roles[e] == roles[step] }
@@ -155,13 +187,14 @@ func (t *table) isDelivery(step, signature *entry, roles map[*entry]role) bool {
 
 //i18n:keep vocabulary
 var (
-	// submission matches "trình" (submit) and "liên thông" (pass to another agency).
+	// submission matches the words with which a step sends a case to somebody else: "trình" (submit) and "liên thông"
+	// (pass to another agency).
 	submission = pattern(`(?i)(?:^|\PL)trình(?:\PL|$)|liên thông`)
-	// noSubmission matches the compounds in which "trình" means something else.
+	// noSubmission matches compound words in which "trình" does not mean submit, such as "quy trình" (process).
 	noSubmission = pattern(`(?i)(?:quy|công|quá|chương) trình`)
 )
 
-// passesOn reports whether the duty of a step says that the case goes on to somebody else.
+// passesOn reports whether the description of step says that the case is submitted to somebody else.
 func passesOn(step *entry) bool {
 	return submission().MatchString(noSubmission().ReplaceAllString(step.duty, ""))
 }

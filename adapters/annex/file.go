@@ -12,10 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// cleanCell returns the text of a cell as it is hashed and compared. A cell of an annex and the same cell in a
-// worksheet give the same text, whichever format carried them.
+// cleanCell normalises the text of a cell for hashing and comparison, and truncates it to maxCell characters. A cell
+// gives the same result whether it is read from the original document or from a saved worksheet, in any file format. To
+// that end, cleanCell removes the apostrophe that a CSV file puts before text that looks like a formula.
 func cleanCell(raw string) string {
-	// Only the start is cleaned, as the rest would be cut off anyway. Eight bytes hold a letter with its accents.
+	// Clean only the start, because the rest is truncated anyway. Eight bytes are enough for a letter with its accents.
 	text := officefile.Clean(strings.ToValidUTF8(raw[:min(len(raw), 8*maxCell)], ""))
 	if strings.Contains(text, "'") {
 		text = officefile.Clean(formulaGuard().ReplaceAllString(text, "$1$2"))
@@ -23,15 +24,16 @@ func cleanCell(raw string) string {
 	return shorten(text, maxCell)
 }
 
-// formulaGuard matches the apostrophe that render.CSV puts before what could begin a formula. It takes all apostrophes
-// there, even the annex's own, so that a text is the same however often it was written and read.
+// formulaGuard matches the apostrophe that render.CSV inserts to stop a spreadsheet from treating a cell as a formula.
+// It also matches any apostrophes that the original text had there, so that saving and reading a cell repeatedly does
+// not change it.
 var formulaGuard = pattern(`(^|;)'[' ]*?([ "]*[-=+@])`)
 
-// row is a line of the file that has some text.
+// row is a row of cells as read from the imported file, before it is interpreted.
 type row struct {
 	line   int
 	cells  []string
-	merged uint32 // a bit for each cell that continues the one above, and repeats its text
+	merged uint32 // bit i is set if cell i is merged with the cell above, and repeats its text
 }
 
 // cell returns the text in a column, or "" if there is no such column.
@@ -42,7 +44,8 @@ func (r row) cell(column int) string {
 	return r.cells[column]
 }
 
-// filled returns the texts that the row has of its own, and so none of a cell that continues the one above.
+// filled returns the texts of the row's non-empty cells. It omits cells that are merged with the cell above, because
+// they only repeat that cell's text.
 func (r row) filled() []string {
 	var texts []string
 	for column, text := range r.cells {
@@ -56,7 +59,8 @@ func (r row) filled() []string {
 
 func (r row) text() string { return strings.Join(r.filled(), " ") }
 
-// cleaned is like filled, for a record whose cells have not been through cleanCell.
+// cleaned returns the row's non-empty cells after normalising them with cleanCell. Like filled, it omits cells that are
+// merged with the cell above. Use it for rows that have not been normalised yet.
 func (r row) cleaned() []string {
 	var texts []string
 	for _, cell := range r.filled() {
@@ -67,7 +71,7 @@ func (r row) cleaned() []string {
 	return texts
 }
 
-// omission is a part of a file that is not read.
+// omission describes a hidden sheet or row that the import skipped.
 type omission struct {
 	line int
 	why  i18n.Text
@@ -75,9 +79,10 @@ type omission struct {
 
 var errFormat = i18n.NewError("this kind of file cannot be read; save it as .docx, .xlsx or .csv, without a password")
 
-// readSheets returns the rows of each sheet of a file. It skips hidden sheets and rows, because the person who imports
-// the file does not see them, and lists them, in case they were hidden by mistake. Hidden columns and Word's hidden
-// text are not detected, and are read like the rest.
+// readSheets parses a file and returns the non-empty rows of each sheet. It skips hidden sheets and rows, because the
+// user does not see them. It lists them in skipped, in case they were hidden by mistake.
+//
+// Hidden columns and Word's hidden text are not detected, so they are read normally.
 func readSheets(content []byte) (sheets [][]row, skipped []omission, err error) {
 	book, err := readBook(content)
 	if err != nil {
@@ -106,6 +111,7 @@ func readSheets(content []byte) (sheets [][]row, skipped []omission, err error) 
 	return sheets, skipped, nil
 }
 
+// rowsOf returns the non-empty rows of s, with their cells normalised and their vertically merged cells flagged.
 func rowsOf(s officefile.Sheet) []row {
 	rows := make([]row, len(s.Rows))
 	for i, r := range s.Rows {
@@ -126,18 +132,19 @@ func rowsOf(s officefile.Sheet) []row {
 	return slices.DeleteFunc(rows, func(r row) bool { return len(r.filled()) == 0 })
 }
 
-// The first bytes of office files.
+// Magic numbers at the start of Microsoft Office files.
 var (
-	zipMark      = []byte("PK")               // a ZIP archive, as .docx and .xlsx are
-	compoundMark = []byte("\xD0\xCF\x11\xE0") // the container of .xls and .doc
+	zipMark      = []byte("PK")               // a ZIP archive, such as .docx or .xlsx
+	compoundMark = []byte("\xD0\xCF\x11\xE0") // the container format of .xls and .doc
 )
 
-// isOfficeFile reports whether a file begins like a document or a workbook, and so is no plain text.
+// isOfficeFile reports whether content starts with the magic number of a Word or Excel file.
 func isOfficeFile(content []byte) bool {
 	return bytes.HasPrefix(content, zipMark) || bytes.HasPrefix(content, compoundMark)
 }
 
-// readBook recognises the format of a file by its first bytes, and returns its cells.
+// readBook parses a Word document (.docx), an Excel workbook or delimited text, and returns its cells. It detects the
+// format from the first bytes, and returns errFormat for unsupported formats such as PDF.
 func readBook(b []byte) (*officefile.Book, error) {
 	switch {
 	case len(b) > officefile.MaxFile:
@@ -150,8 +157,8 @@ func readBook(b []byte) (*officefile.Book, error) {
 			return nil, err
 		}
 		if err != nil {
-			// An old Word file is the likeliest cause. ReadXLS would advise saving it as .xlsx, whereas errFormat names
-			// .docx too. The rarer errors, as for a locked or damaged workbook, get the same advice.
+			// The file is most likely an old Word document. Return errFormat, which suggests .docx as well as .xlsx;
+			// the error from ReadXLS suggests only .xlsx. A locked or damaged workbook gets the same advice.
 			return nil, errFormat
 		}
 		return book, nil
@@ -159,29 +166,30 @@ func readBook(b []byte) (*officefile.Book, error) {
 
 	text := decodeText(b)
 	start := strings.TrimSpace(text[:min(len(text), 4096)])
-	// A NUL near the start marks binary data. That, and a file that begins like PDF, RTF, HTML or XML, is refused,
-	// because the advice of errFormat helps more than a report that no table was found.
+	// Reject binary data (a NUL near the start), PDF, RTF, HTML and XML. The advice in errFormat is more helpful than a
+	// report that no table was found.
 	if strings.ContainsRune(start, 0) || hasPrefix(start, "%PDF", `{\rtf`, "<") {
 		return nil, errFormat
 	}
 	return readText(text)
 }
 
-// decodeText returns the text of a file, with "\n" for each kind of line end.
+// decodeText converts content to UTF-8, and normalises its line endings to "\n".
 func decodeText(content []byte) string {
 	return strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(officefile.Decode(content))
 }
 
-// separators has the characters that may stand between the cells of an annex in plain text.
+// separators lists the characters that can separate cells in a text file, in order of preference.
 const separators = "\t|,;"
 
-// readText splits text at the separator that yields the most rows of headings.
+// readText parses delimited text, such as CSV, whose separator is unknown. It tries each separator, and returns the
+// result that looks most like tables of procedure steps; see tableScore.
 func readText(text string) (*officefile.Book, error) {
 	if err := checkTextSize(text); err != nil {
 		return nil, err
 	}
 
-	best := &officefile.Book{} // text without any separator has no table, which Read reports
+	best := &officefile.Book{} // stays empty if the text has no separator; Read then reports that there is no table
 	bestScore := -1
 	for _, separator := range separators {
 		if !strings.ContainsRune(text, separator) {
@@ -193,7 +201,7 @@ func readText(text string) (*officefile.Book, error) {
 			return nil, err
 		}
 
-		// On a tie the earlier separator stays. Commas and semicolons come last, as they also occur in ordinary text.
+		// On a tie, keep the earlier separator. Commas and semicolons come last, because they also occur in prose.
 		if score := tableScore(records); score > bestScore {
 			best = book
 			bestScore = score
@@ -202,7 +210,7 @@ func readText(text string) (*officefile.Book, error) {
 	return best, nil
 }
 
-// bookOf returns a book whose only sheet has the records.
+// bookOf returns a workbook with a single sheet that contains records.
 func bookOf(records []row) (*officefile.Book, error) {
 	book := &officefile.Book{}
 	for _, r := range records {
@@ -215,8 +223,9 @@ func bookOf(records []row) (*officefile.Book, error) {
 	return book, nil
 }
 
-// tableScore measures how much the records look like tables of steps. Rows with the number of a step in a cell only
-// break a tie between equal numbers of rows of headings.
+// tableScore rates how much the given rows look like tables of procedure steps. To find a text file's cell separator,
+// readText tries each one and keeps the result with the highest score. The score mainly counts header rows; rows with a
+// step number only break ties.
 func tableScore(records []row) int {
 	headings, labels := 0, 0
 	for _, r := range records {
@@ -229,10 +238,10 @@ func tableScore(records []row) int {
 	return headings*100 + min(labels, 99)
 }
 
-// split returns the records of delimited text, not yet cleaned.
+// split splits delimited text into rows and cells. It does not normalise the cells.
 func split(text string, separator rune) []row {
-	// Spreadsheets quote a cell and end it with the closing quote. In text from elsewhere a quote
-	// is only a letter, and would swallow the rows after it.
+	// Try CSV quoting first, as spreadsheets write it. In text from other sources a quotation mark is an ordinary
+	// character, and treating it as CSV quoting could swallow the following rows.
 	records, ok := splitQuoted(text, separator)
 	if !ok {
 		records = splitLines(text, separator)
@@ -244,9 +253,10 @@ func split(text string, separator rune) []row {
 	return records
 }
 
-// splitQuoted reads text as a spreadsheet writes it. It reports false if the text seems to come from elsewhere.
+// splitQuoted parses text using CSV quoting rules, as written by spreadsheet programs. It returns false if the text
+// seems to come from another source, and the caller then uses splitLines.
 func splitQuoted(text string, separator rune) (records []row, ok bool) {
-	// Text with bars is taken for a Markdown table, which splitLines reads.
+	// Vertical bars suggest a Markdown table, which splitLines handles.
 	if separator == '|' {
 		return nil, false
 	}
@@ -255,8 +265,8 @@ func splitQuoted(text string, separator rune) (records []row, ok bool) {
 	reader.Comma = separator
 	reader.FieldsPerRecord = -1
 	reader.ReuseRecord = true
-	// With tabs, a stray quote suggests text that was pasted from Word. It is then an error, which leaves the text to
-	// splitLines. Commas and semicolons suggest a CSV file, in which a stray quote is tolerated.
+	// In tab-separated text, a stray quote suggests that the text was pasted from Word, so fail and leave it to
+	// splitLines. Commas and semicolons suggest a CSV file, so tolerate stray quotes there.
 	reader.LazyQuotes = separator == ',' || separator == ';'
 
 	for {
@@ -272,7 +282,8 @@ func splitQuoted(text string, separator rune) (records []row, ok bool) {
 	}
 }
 
-// splitLines makes a record of each line, and gives quotes no meaning. Text with bars is read as a Markdown table.
+// splitLines splits text into one row per line, treating quotation marks as ordinary characters. If separator is '|',
+// it parses the text as a Markdown table.
 func splitLines(text string, separator rune) []row {
 	var records []row
 	for i, line := range strings.Split(text, "\n") {
@@ -294,12 +305,12 @@ func newRecord(line int, cells []string) row {
 	return row{line: line, cells: slices.Clone(cells[:min(len(cells), maxColumns)])}
 }
 
-// joinBroken mends the rows of a table that was pasted from Word, where each paragraph of a cell
-// begins a new line. A short row takes the lines after it if they make it exactly as wide as
-// the headings.
+// joinBroken repairs the rows of a table that was pasted from Word. Pasting starts a new line for each paragraph of a
+// cell, which breaks one row into several short rows. joinBroken joins a short row with the following lines if the
+// result has exactly as many cells as the header row.
 func joinBroken(records []row) []row {
 	var mended []row
-	width := 0 // of the latest headings
+	width := 0 // the number of cells in the latest header row
 	for i := 0; i < len(records); i++ {
 		r := records[i]
 		if isHeading(r.cleaned()) {
@@ -317,8 +328,9 @@ func joinBroken(records []row) []row {
 	return mended
 }
 
-// extendCells continues the cells of a row with the following lines, until it has at least width cells or another row
-// begins. It returns the new cells, and the number of lines that it took.
+// extendCells reassembles a table row that was broken across several lines. It appends the following lines to a copy of
+// cells until there are at least width cells, or until a line starts a new step or total. It returns the extended row
+// and the number of lines consumed.
 func extendCells(cells []string, following []row, width int) (extended []string, taken int) {
 	extended = slices.Clone(cells)
 	for _, next := range following {
@@ -330,7 +342,7 @@ func extendCells(cells []string, following []row, width int) (extended []string,
 			break
 		}
 
-		// Up to its first separator, the line is another paragraph of the last cell.
+		// The line's first cell is another paragraph of the row's last cell.
 		last := len(extended) - 1
 		extended[last] = shorten(extended[last], maxCell) + " " + shorten(next.cells[0], maxCell)
 		extended = append(extended, next.cells[1:]...)

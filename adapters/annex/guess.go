@@ -9,19 +9,21 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file and the other guess_*.go are the first half of the import. Besides the units of time and the dictionary of
-// actors, they know only a few words. A layout that they get wrong is corrected in the worksheet: it gets no new word.
+// This file and the guess_*.go files are the first stage of the import, which guesses what each row and column means.
+// Apart from time units and job titles, they deliberately recognise only a few Vietnamese words. If they misread a
+// layout, the user corrects the worksheet; do not add a keyword for each new layout.
 
-// guess completes a worksheet. It gives a kind to each row without one, and adds the missing meanings, actors and
-// deciding steps. The rows of the annex keep the kinds that the officer has given. It returns an error if there are too
-// many tables, or if they share too much text.
+// guess fills in what is missing from the worksheet: the kind of each row, the meaning of each column, who does each
+// step, and which step signs the result. It keeps the row kinds that the user has set. It returns an error if the
+// tables exceed the size limits.
 //
-// merged is nil, or has row.merged for each row of a worksheet that was just made of an annex. The catalogue's answers
-// replace the guesses, and level is as in [Options].
+// The catalogue holds the user's corrections from earlier imports, which override the guesses. The merged parameter
+// flags the merged cells in each row of a newly read document (see row.merged), and is nil for a saved worksheet. The
+// level parameter is the level of government, or "" to infer it.
 func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) error {
 	catalogue.reuseHeadings(w)
 	if !w.guessHeadings() {
-		return nil // the rows stay without kinds, so that all are guessed once the officer has marked a heading
+		return nil // leave the rows without kinds, so that they are guessed after the user marks a header row
 	}
 	w.guessColumns()
 	catalogue.reuseColumns(w)
@@ -34,7 +36,7 @@ func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) er
 	guesser.guessTitles(entries)
 	catalogue.reuseTitles(w)
 
-	// guessRows needs the roles, to tell which steps are the desk's.
+	// Add the actors first, because guessRows needs to know which steps are done at the desk.
 	guesser.addActors(entries)
 	catalogue.reuseActors(w)
 
@@ -45,7 +47,7 @@ func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) er
 	guesser.guessRows(tables)
 	catalogue.reuseRows(w, level)
 
-	// A row that has become a step since may name another actor.
+	// Add actors again, because more rows may have become steps.
 	w.addActors(w.entries())
 	for _, t := range w.structure(level).tables {
 		t.completeWaits()
@@ -54,11 +56,11 @@ func (w *Worksheet) guess(merged []uint32, catalogue Catalogue, level string) er
 	return nil
 }
 
-// guesser gives kinds to the rows of a worksheet that had none. Later rules may change what earlier ones have guessed,
-// but none changes a kind that the officer has given.
+// guesser guesses the kind (title, step, note and so on) of each worksheet row that has none. It makes several passes.
+// A later pass may revise an earlier guess, but never changes a kind that the user has set.
 type guesser struct {
 	sheet *Worksheet
-	// wasEmpty tells, for each row of the sheet, whether it had no kind.
+	// wasEmpty[i] is true if sheet.Rows[i] had no kind when the guesser was created.
 	wasEmpty []bool
 }
 
@@ -70,17 +72,18 @@ func newGuesser(sheet *Worksheet) *guesser {
 	return g
 }
 
-// isOpen reports whether a row is of a kind so far, and may still become another.
+// isOpen reports whether e has the given kind only as a guess, which a later pass may change.
 func (g *guesser) isOpen(e *entry, kind Kind) bool { return e.Kind == kind && g.wasEmpty[e.index] }
 
-// guessKeys gives a key to each row of the annex that is guessed for the first time.
+// guessKeys sets the Key of each newly imported row to a hash of its words and time limits. A later import uses the key
+// to recognise the row, even if the user has corrected its text. Rows that the user added (Line is 0) get no key.
 func (g *guesser) guessKeys(entries []*entry) {
 	for _, e := range entries {
 		if !g.wasEmpty[e.index] || e.Line == 0 || e.Key != "" {
 			continue
 		}
 
-		// The times keep their punctuation, which tells "0,5" from "05".
+		// Keep the punctuation in time limits, because "0,5" differs from "05".
 		parts := []string{i18n.Fold(unnumbered(e.duty)), actorKey(e.actor), e.time()}
 		if !e.isParagraph() {
 			for _, class := range e.heading.classes() {
@@ -91,40 +94,44 @@ func (g *guesser) guessKeys(entries []*entry) {
 	}
 }
 
-// keyOf returns a short hash. It begins with a letter, so that no spreadsheet takes it for a number.
+// keyOf returns a short hash of text. The hash starts with a letter, so that spreadsheets do not treat it as a number.
 func keyOf(text string) string {
 	hash := sha256.Sum256([]byte(text))
 	return "k" + hex.EncodeToString(hash[:4])
 }
 
-// totalWords matches a cell that begins with "tổng" or "cộng".
+// totalWords matches a cell that begins with "tổng" or "cộng", which both mean "total".
 //
 //i18n:keep vocabulary
 var totalWords = pattern(`(?i)^[^\pL\pN]*(?:tổng|cộng)(?:\PL|$)`)
 
-// isTotal reports whether a row with these texts begins like a total, possibly after its number or its amount.
+// isTotal reports whether a row seems to state the total time, given its non-empty cells. The word for "total" can be
+// in the first or second cell, because a row number or the duration may come first.
 func isTotal(texts []string) bool {
 	return slices.ContainsFunc(texts[:min(len(texts), 2)], totalWords().MatchString)
 }
 
-// guessStepsAndTotals makes each row without a kind a total, a step or a note. A step names an actor or has a label.
+// guessStepsAndTotals makes a first guess for each row that has no kind. A row is a step if it names who does the work
+// (the actor), or has a label such as "Bước 1" (step 1). A row that begins with "tổng" (total) is a total, unless it
+// has such a label or a recognised actor. Any other row is a note, which later passes may reclassify.
 func (g *guesser) guessStepsAndTotals(entries []*entry) {
 	for _, e := range entries {
 		if e.Kind != "" {
 			continue
 		}
 
-		// The duty of a step may begin like a total, as "Tổng hợp ý kiến" does, so a label or a recognised actor
-		// prevails. Other text in the column of actors does not: a total may have its own words or its amount there.
+		// A step's task can also begin with "tổng", as in "Tổng hợp ý kiến" (collate opinions). Unrecognised text in
+		// the actor column does not prove that the row is a step, because a total row may have its caption or duration
+		// there.
 		namesSomebody := e.actor != "" && !totalWords().MatchString(e.actor)
 		switch {
 		case e.heading == nil, e.isPageFurniture():
-			// Above the first heading no column has a meaning, and the numbers of a page or of the columns name nobody.
+			// Rows above the first header row have no columns to read, and page or column numbers are not steps.
 			e.Kind = KindNote
 		case isTotal(e.filled()) && !e.hasLabel && !(namesSomebody && namesActor(e.actor)):
 			e.Kind = KindTotal
 		case e.actor != "", e.hasLabel && len(e.filled()) > 1:
-			// A label needs a second cell: alone in its row, a text such as "Bước 1: Nhận" has no actor and no time.
+			// A label needs a second cell, because a lone cell such as "Bước 1: Nhận" has no actor or time limit.
 			e.Kind = KindStep
 		default:
 			e.Kind = KindNote
@@ -132,12 +139,13 @@ func (g *guesser) guessStepsAndTotals(entries []*entry) {
 	}
 }
 
-// guessTitles finds the titles among the notes before each step that starts the numbering again.
+// guessTitles finds the rows that are procedure titles, and changes their kind from KindNote to KindTitle. A new
+// procedure may begin wherever the step numbering restarts, so it searches the rows just before each such step.
 func (g *guesser) guessTitles(entries []*entry) {
 	hasTitlesInside := slices.ContainsFunc(entries, isTitleInside)
 
-	var previous *entry // the last step so far
-	start := 0          // of the rows since that step
+	var previous *entry // the previous step, or nil
+	start := 0          // the index of the first row after that step
 	for i, e := range entries {
 		if e.Kind != KindStep {
 			continue
@@ -155,9 +163,8 @@ func (g *guesser) guessTitles(entries []*entry) {
 		start = i + 1
 	}
 
-	// A last table may have lost all its steps: a heading or a title inside the table then follows the last step. Its
-	// title is marked too, so that the report names it as left out. With no step after it, only a number tells that
-	// title from the closing lines of the annex.
+	// The last table may have a title but no steps. Mark that title too, so that the report lists it as left out.
+	// Accept only a numbered title, because nothing else distinguishes it from the closing lines of the annex.
 	rest := entries[start:]
 	if slices.ContainsFunc(rest, func(e *entry) bool { return e.Kind == KindHeading || isTitleInside(e) }) {
 		for _, title := range titlesAmong(rest, hasTitlesInside, previous == nil) {
@@ -168,19 +175,22 @@ func (g *guesser) guessTitles(entries []*entry) {
 	}
 }
 
-// mayBeTitle reports whether a row is a note or a title. The titles that are marked already take part in the search, so
-// that no note beside one is taken for a second.
+// mayBeTitle reports whether e is a candidate in the search for a procedure's title. Rows already marked as titles are
+// included, so that the search does not choose a neighbouring note as a second title.
 func mayBeTitle(e *entry) bool { return e.Kind == KindNote || e.Kind == KindTitle }
 
-// isTitleInside reports whether a row looks like a title within a table: it has a number in a cell of its own, and a
-// text, but no actor.
+// isTitleInside reports whether a row looks like a procedure title that is printed inside the table, rather than above
+// it. Such a row has a number and a text in separate cells, but has not been classified as a step.
 func isTitleInside(e *entry) bool {
 	isRowOfTable := !e.isParagraph() && len(e.filled()) > 1 && !e.isPageFurniture()
 	return mayBeTitle(e) && isRowOfTable && e.duty != "" && beginsWithDigit(e.number)
 }
 
-// startsAgain reports whether a step may be the first of a procedure. gap has the rows since the previous step, which
-// may be nil. Where steps have no numbers, a total or a heading between them has to show it.
+// startsAgain reports whether a step may be the first step of a new procedure. That is so if it is numbered 1, or if
+// there is no previous step.
+//
+// If neither step has a number, the gap parameter decides. It holds the rows between the two steps. Any row other than
+// a note, such as a total or a header row, then suggests a new procedure.
 func startsAgain(step, previous *entry, gap []*entry) bool {
 	if previous == nil || step.number == "1" {
 		return true
@@ -189,11 +199,14 @@ func startsAgain(step, previous *entry, gap []*entry) bool {
 	return step.number == "" && previous.number == "" && slices.ContainsFunc(gap, divides)
 }
 
-// titlesAmong returns the titles among the rows before a step that starts the numbering again. It may find none, as
-// when the step only begins a phase. hasTitlesInside tells whether any row of the annex passes isTitleInside, and
-// isFirst that no step stands before the gap.
+// titlesAmong returns the rows that seem to be procedure titles. A new procedure may begin wherever the step numbering
+// restarts, and the gap parameter holds the rows just before such a step. The result can be empty, because numbering
+// can also restart within one procedure.
+//
+// The hasTitlesInside parameter says whether the document prints any title as a row of a table, rather than above the
+// table. The isFirst parameter says whether the gap comes before the document's first step.
 func titlesAmong(gap []*entry, hasTitlesInside, isFirst bool) []*entry {
-	var above []*entry // the lines above the last heading in the gap
+	var above []*entry // the candidates above the last header row in the gap
 	for i, e := range slices.Backward(gap) {
 		if e.Kind == KindHeading {
 			above = filter(gap[:i], mayBeTitle)
@@ -206,29 +219,35 @@ func titlesAmong(gap []*entry, hasTitlesInside, isFirst bool) []*entry {
 	inside := filter(gap, isTitleInside)
 	switch {
 	case len(inside) > 0:
-		// The table may hold only the cases, while their procedure is named above it.
+		// The titles inside the table may be only those of variants, such as 2.1 and 2.2. Also return their parent,
+		// title 2, if it stands above the table.
 		isParent := func(e *entry) bool { return isNumbered(e) && strings.HasPrefix(inside[0].number, e.number+".") }
 		return append(inside, filter(above, isParent)...)
 
-	// Where the titles stand inside, lines above a heading in the middle of a procedure are only a break of the page.
-	// Before the first step and after a total, no procedure is under way.
+	// Look above the header row. In a document that prints its titles inside the tables, such lines usually come from a
+	// page break. They are then accepted only between procedures: before the first step, or after a total.
 	case len(above) > 0 && (!hasTitlesInside || isFirst || followsTotal):
-		// Several numbered lines may all be titles, as those of a procedure and of its first case are. Lines without
-		// numbers show no such nesting, so at most one of them is taken.
+		// Several numbered lines can all be titles, as with a procedure and its first variant. Unnumbered lines show no
+		// such nesting, so choose at most one.
 		if numbered := filter(above, isNumbered); len(numbered) > 0 {
 			return numbered
 		}
 		names := filter(above, (*entry).mayNameProcedure)
 		return likeliestTitle(names)
 
-	// The next procedure goes on under the same heading, and its title is a numbered text that is alone in its row.
+	// A total ended the previous procedure, and the next procedure follows under the same header row. Its title is a
+	// numbered text that is alone in its row.
 	case !hasTitlesInside && followsTotal:
 		return filter(gap, func(e *entry) bool { return mayBeTitle(e) && isNumbered(e) && len(e.filled()) == 1 })
 	}
 	return nil
 }
 
-// likeliestTitle returns one of the lines that may name a procedure, or none if there are none.
+// likeliestTitle chooses a procedure's title from the candidate lines above its table. It returns a slice of one row,
+// or an empty slice if there are no candidates.
+//
+// It prefers the first line that has lower-case letters. If that line is only a serial number, such as "Procedure no.
+// 11", it prefers a line labelled "Tên thủ tục:" (procedure name). If all lines are in capitals, it chooses the last.
 func likeliestTitle(names []*entry) []*entry {
 	first := slices.IndexFunc(names, (*entry).hasLowerCase)
 	if first < 0 {
@@ -241,31 +260,35 @@ func likeliestTitle(names []*entry) []*entry {
 	return names[first : first+1]
 }
 
-// mayNameProcedure reports whether a line without a number could be a title. A page's number cannot, nor a remark in
-// brackets, nor a line that begins by speaking of the time.
+// mayNameProcedure reports whether the row's text could be a procedure's title. It rules out page numbers, remarks in
+// parentheses, and lines that begin with the words for a time limit.
 func (e *entry) mayNameProcedure() bool {
 	statesTime := timeWords().MatchString(firstWords(strings.TrimLeft(e.duty, "-+*• "), 2))
 	return !e.isPageFurniture() && !strings.HasPrefix(e.duty, "(") && !statesTime
 }
 
-// hasLowerCase reports whether a line is not in capitals, as those that name the annex or a field of work are.
+// hasLowerCase reports whether the row's text has any lower-case letters. Lines in capitals usually name the annex or a
+// section rather than a procedure.
 func (e *entry) hasLowerCase() bool { return e.duty != strings.ToUpper(e.duty) }
 
-// filter returns the items that pass a test.
+// filter returns a new slice of the items for which test returns true.
 func filter[T any](items []T, test func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(items), func(item T) bool { return !test(item) })
 }
 
-// addActors is like [Worksheet.addActors], and keeps g.wasEmpty in step with the rows.
+// addActors calls [Worksheet.addActors], and updates g.wasEmpty for the inserted rows.
 func (g *guesser) addActors(entries []*entry) {
 	at, count := g.sheet.addActors(entries)
 	g.wasEmpty = slices.Insert(g.wasEmpty, at, make([]bool, count)...)
 }
 
-// addActors adds a row with the dictionary's proposal for each actor of a step that has none. It returns where it has
-// inserted them, and how many. The entries are those of w, and are out of date afterwards.
+// addActors inserts a row of KindActor for each new actor, which is a text that says who does a step. The row suggests
+// an office and a role, so that the user can correct them once for all of the actor's steps. addActors returns the
+// index and number of the inserted rows.
+//
+// The entries must come from w.entries. They point into w.Rows, so they are invalid after the call.
 func (w *Worksheet) addActors(entries []*entry) (at, count int) {
-	isListed := map[string]bool{"": true} // a step that names nobody needs no row
+	isListed := map[string]bool{"": true} // a step without an actor needs no row
 	for _, r := range w.Rows {
 		if r.Kind == KindActor {
 			isListed[actorKey(r.cell(0))] = true
@@ -273,7 +296,7 @@ func (w *Worksheet) addActors(entries []*entry) (at, count int) {
 	}
 
 	var added []Row
-	var proposals []proposal // one for each of added
+	var proposals []proposal // parallel to added
 	for _, e := range entries {
 		key := actorKey(e.actor)
 		if !e.isWork() || isListed[key] {
@@ -291,7 +314,7 @@ func (w *Worksheet) addActors(entries []*entry) (at, count int) {
 		added[i].Owner = proposed.owner
 	}
 
-	// The actors stand at the top of the worksheet, and the new ones follow those that are there.
+	// Insert the new rows after the existing actor rows, which are at the top of the worksheet.
 	for at < len(w.Rows) && w.Rows[at].Kind == KindActor {
 		at++
 	}

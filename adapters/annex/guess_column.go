@@ -11,15 +11,17 @@ import (
 
 //i18n:keep vocabulary
 var (
-	// timeWords matches a text that speaks of a time limit, and timeHeading one that does so near its beginning.
+	// timeWords matches the Vietnamese for "time" or "time limit" anywhere in a text. timeHeading matches the title of
+	// a column of time limits, which has those words near its start.
 	timeWords   = pattern(`(?i)thời (?:gian|hạn)`)
 	timeHeading = pattern(`(?i)^.{0,21}thời (?:gian|hạn)`)
-	// leadingAmount matches a cell that begins with a length of time.
+	// leadingAmount matches a cell that begins with a duration, such as "2 ngày" (2 days).
 	leadingAmount = pattern(`(?i)^(?:` + numberForm + `) ?(?:\([^\d()]+\) ?)?(?:ngày|giờ|phút|tháng)`)
 )
 
-// isHeading reports whether a row with these texts names the columns: it has three or more, of which one speaks of the
-// time, and none is a number.
+// isHeading reports whether a row seems to be the header row of a table of steps, given its non-empty cells. A header
+// row has at least three cells, one of which is the title of a time column. It contains no step label, number or
+// duration, and does not begin with the word for "total".
 func isHeading(texts []string) bool {
 	if len(texts) < 3 || !slices.ContainsFunc(texts, timeHeading().MatchString) {
 		return false
@@ -28,13 +30,14 @@ func isHeading(texts []string) bool {
 	return !totalWords().MatchString(texts[0]) && !slices.ContainsFunc(texts, isOfStep)
 }
 
-// isTime reports whether a cell is a number, or begins with a length of time.
+// isTime reports whether cell is a bare number or begins with a duration, such as "2 ngày" (2 days).
 func isTime(cell string) bool {
 	return bareNumber().MatchString(cell) || leadingAmount().MatchString(cell)
 }
 
-// guessHeadings marks the headings among the rows without a kind, and gives a key to each heading that lacks one. It
-// reports whether the worksheet has any heading.
+// guessHeadings finds the tables' header rows among the unclassified rows, and sets their kind to KindHeading. It also
+// gives each header row a Key, by which a later import recognises the row. It reports whether the worksheet has any
+// header row.
 func (w *Worksheet) guessHeadings() (found bool) {
 	for i := range w.Rows {
 		current := &w.Rows[i]
@@ -46,37 +49,43 @@ func (w *Worksheet) guessHeadings() (found bool) {
 		}
 
 		found = true
-		// A heading that was guessed before has its row of KindColumns below it, and is not joined again.
+		// If the next row already has a kind, this header comes from an earlier import and must not be joined again.
 		if i+1 < len(w.Rows) && w.Rows[i+1].Kind == "" {
 			current.joinSubheadings(&w.Rows[i+1])
 		}
-		if current.Key == "" { // a key stays when the cells are corrected, so that the next annex finds the heading
+		if current.Key == "" { // keep an existing key, so that a later import finds the row even after corrections
 			current.Key = headingKey(current)
 		}
 	}
 	return found
 }
 
-// joinSubheadings completes a heading whose cell about the time spans several columns, which the row below names. Each
-// of those columns gets both texts, because either may give the unit, and only the lower tells the columns apart.
+// joinSubheadings flattens a two-row table header into its upper row, r. In such a header, one cell about the time
+// limit spans several columns, and the row below names each column. For example, "Time (days)" above "Normal" and
+// "Remote" becomes "Time (days) – Normal" and "Time (days) – Remote". Both texts are kept, because either can give the
+// unit.
+//
+// It clears the cells of the lower row that repeat the header. If the lower row is not part of the header, it changes
+// nothing.
 func (r *Row) joinSubheadings(below *Row) {
 	first := slices.IndexFunc(r.Cells, timeHeading().MatchString)
-	// A heading that the officer has marked need not speak of the time. Subheadings would begin right under that cell.
+	// A header row that the user marked may have no cell about the time. Subheadings would start directly under that
+	// cell.
 	if first < 0 || below.cell(first) == "" {
 		return
 	}
-	// A cell that spans columns has its text only in the first of them, and leaves the others empty.
+	// A cell that spans several columns has its text in the first column, and leaves the others empty.
 	end := first + 1
 	for r.cell(end) == "" && below.cell(end) != "" {
 		end++
 	}
-	// A single column needs no subheading, and a row with times in these columns is already a row of the table.
+	// A single column needs no subheadings, and a row that contains durations is a data row.
 	if end == first+1 || slices.ContainsFunc(below.Cells[first:end], isTime) {
 		return
 	}
 
-	// Elsewhere a row of subheadings is empty, or repeats the cells of the heading that are merged downwards. A row
-	// with any other text is taken for a row of the table.
+	// Outside the time columns, a row of subheadings is empty or repeats the merged header cells. Any other text means
+	// that this is a data row.
 	for column, text := range below.Cells {
 		isSpanned := first <= column && column < end
 		if !isSpanned && text != "" && text != r.cell(column) {
@@ -90,12 +99,13 @@ func (r *Row) joinSubheadings(below *Row) {
 		r.Cells[column] = cleanCell(spanning + " – " + below.Cells[column])
 	}
 
-	// With the repeated cells, the row would be taken for a step.
+	// Clear the repeated cells, because otherwise the row would be mistaken for a step.
 	clear(below.Cells[:first])
 	clear(below.Cells[end:])
 }
 
-// headingKey returns the same key for headings that have the same words in the same columns.
+// headingKey returns a hash of the words in each column of a header row, ignoring case, accents and punctuation. The
+// importer uses it to recognise the same header in other tables and in later imports.
 func headingKey(heading *Row) string {
 	var folded []string
 	for _, text := range trimCells(heading.Cells) {
@@ -104,14 +114,15 @@ func headingKey(heading *Row) string {
 	return keyOf(strings.Join(folded, "|"))
 }
 
-// guessColumns puts a row of KindColumns under each heading that lacks one, and removes such a row from under anything
-// else. The rows that it adds under equal headings have the same meanings, guessed from the rows under all of them.
+// guessColumns guesses what each table column contains, such as the step number, the task or the time limit. It records
+// the guess in a new row of KindColumns under each header row that lacks one. Identical header rows get the same guess,
+// based on all their tables. It also removes rows of KindColumns that are not under a header row.
 func (w *Worksheet) guessColumns() {
 	samples := w.samples()
 
 	var rows []Row
 	for i, current := range w.Rows {
-		// Such a row is left behind when the officer removes its heading, or gives that another kind.
+		// A row of KindColumns loses its header row if the user deletes the header row or changes its kind.
 		isStray := current.Kind == KindColumns && (i == 0 || w.Rows[i-1].Kind != KindHeading)
 		if !isStray {
 			rows = append(rows, current)
@@ -129,17 +140,18 @@ func (w *Worksheet) guessColumns() {
 	w.Rows = rows
 }
 
-// sample is a heading with the rows from which the meanings of its columns are guessed.
+// sample is a table's header row together with data rows, from which the importer guesses what each column contains.
 type sample struct {
 	heading  *Row
-	rows     []*Row   // those under the heading and its repetitions that have three or more texts
-	meanings []string // nil until they are guessed
+	rows     []*Row   // rows with at least three non-empty cells, from all tables with this header
+	meanings []string // the guess for each column; nil until guessMeanings is called
 }
 
-// maxSample is the most rows of a sample. More would take longer, and hardly change what most cells are.
+// maxSample is the maximum number of rows in a sample. More rows would take longer, and would hardly change the guess.
 const maxSample = 2000
 
-// samples returns a sample for each headingKey.
+// samples groups the worksheet's data rows by their header row, for guessing what each column contains. The map is
+// keyed by headingKey, so tables with identical headers share one sample.
 func (w *Worksheet) samples() map[string]*sample {
 	samples := map[string]*sample{}
 	var current *sample
@@ -160,7 +172,7 @@ func (w *Worksheet) samples() map[string]*sample {
 	return samples
 }
 
-// share returns the part of the rows, from 0 to 1, whose cell in a column has a text that passes a test.
+// share returns the fraction of the sampled rows, from 0 to 1, whose cell in column is not empty and satisfies test.
 func (s *sample) share(column int, test func(string) bool) float64 {
 	passed := 0
 	for _, r := range s.rows {
@@ -171,7 +183,9 @@ func (s *sample) share(column int, test func(string) bool) float64 {
 	return float64(passed) / float64(max(len(s.rows), 1))
 }
 
-// guessMeanings takes each column for what its heading says about the time, or else for what most of its cells are.
+// guessMeanings guesses what each table column contains, and stores the result in s.meanings. It recognises time
+// columns by their titles. It recognises the columns for the step number, responsible person and task by their
+// contents.
 func (s *sample) guessMeanings() {
 	width := len(trimCells(s.heading.Cells))
 	for _, r := range s.rows {
@@ -179,20 +193,21 @@ func (s *sample) guessMeanings() {
 	}
 	s.meanings = slices.Repeat([]string{MeansNothing}, width)
 
-	// A heading that the officer has marked need not speak of the time.
+	// A header row that the user marked may have no cell about the time.
 	if !slices.ContainsFunc(s.heading.Cells, timeHeading().MatchString) {
 		s.guessUnnamedTime()
 	}
 
-	var full []int // the columns that are left, and have a text in most rows
+	var full []int // unclassified columns that have text in most rows
 	for column := range width {
 		filled := s.share(column, func(string) bool { return true })
 		switch {
-		case s.meanings[column] == MeansTime: // guessUnnamedTime has chosen it, and its numbers could pass for labels
+		// Keep the column that guessUnnamedTime has chosen, because its numbers could be mistaken for step numbers.
+		case s.meanings[column] == MeansTime:
 		case s.isUnderTimeHeading(column):
 			s.guessTime(column)
 		case s.share(column, isLabel) > 0.6*filled:
-			// Only the cells with a text count, because many rows may have no number.
+			// Compare with the non-empty cells only, because many rows may have no number.
 			s.meanings[column] = MeansNumber
 		case filled > 0.5:
 			full = append(full, column)
@@ -201,7 +216,8 @@ func (s *sample) guessMeanings() {
 	s.guessActorsAndDuty(full)
 }
 
-// guessUnnamedTime gives the ordinary times to the last column that mostly has numbers or lengths of time, if any.
+// guessUnnamedTime finds the column of time limits in a table whose header does not identify one. It marks the
+// rightmost column in which most cells are numbers or durations, if there is such a column.
 func (s *sample) guessUnnamedTime() {
 	for column := range slices.Backward(s.meanings) {
 		if s.share(column, isTime) > 0.5 {
@@ -211,8 +227,8 @@ func (s *sample) guessUnnamedTime() {
 	}
 }
 
-// isUnderTimeHeading reports whether the heading of a column speaks of the time. Such a heading may span a second
-// column, which then has none of its own.
+// isUnderTimeHeading reports whether the title of column refers to a time limit. An untitled column of durations uses
+// the title to its left, because one title can span two columns.
 func (s *sample) isUnderTimeHeading(column int) bool {
 	if s.heading.cell(column) == "" && column > 0 && s.share(column, isTime) > 0.5 {
 		column--
@@ -220,14 +236,18 @@ func (s *sample) isUnderTimeHeading(column int) bool {
 	return timeHeading().MatchString(s.heading.cell(column))
 }
 
-// guessTime gives a meaning to a column whose heading speaks of the time. The first is the ordinary time. A later one
-// is usually for remote communes, but one with shorter times gives them after a reduction, and so is the one in force.
+// guessTime decides which time limits a column holds, because a table can have several columns of them. Call it for
+// each column whose title mentions time, from left to right.
+//
+// The first such column holds the default limits. Some tables print the limits before and after the government
+// shortened them, so a later column with shorter limits becomes the default instead. Any other later column of
+// durations is assumed to hold the limits for remote communes.
 func (s *sample) guessTime(column int) {
 	first := slices.Index(s.meanings, MeansTime)
 	switch {
 	case first < 0:
 		s.meanings[column] = MeansTime
-	case s.share(column, isTime) <= 0.3: // it holds remarks on the time
+	case s.share(column, isTime) <= 0.3: // the column holds remarks rather than limits
 	case s.isShorter(column, first):
 		s.meanings[first] = MeansNothing
 		s.meanings[column] = MeansTime
@@ -240,8 +260,9 @@ func (s *sample) guessTime(column int) {
 	}
 }
 
-// isShorter reports whether the times of a column are shorter than those of another more often than they are longer. A
-// time of 0 is not compared, because it stands for no other limit.
+// isShorter compares the time limits in two columns, row by row. It reports whether the first column's limit is shorter
+// more often than it is longer. Rows in which either limit is zero are ignored, because zero means that no separate
+// limit applies.
 func (s *sample) isShorter(column, other int) bool {
 	otherUnit := unitOfHeading(s.heading.cell(other))
 	unit := cmp.Or(unitOfHeading(s.heading.cell(column)), otherUnit)
@@ -257,8 +278,11 @@ func (s *sample) isShorter(column, other int) bool {
 	return balance < 0
 }
 
-// guessActorsAndDuty gives meanings to the full columns. The one that names actors most often is the actor, and so is
-// any that nearly always does, as when the person and the office have a column each. The first other one is the duty.
+// guessActorsAndDuty guesses which columns say who does a step (the actor), and which column describes the task (the
+// duty). The full parameter lists the candidates: the columns that have no meaning yet, and have text in most rows.
+//
+// The column that most often names a job title or office is an actor column. So is any column that does so in over 80%
+// of rows, because a table may list the person and the office separately. The first remaining column is the duty.
 func (s *sample) guessActorsAndDuty(full []int) {
 	shares := map[int]float64{}
 	for _, column := range full {
@@ -276,16 +300,17 @@ func (s *sample) guessActorsAndDuty(full []int) {
 	}
 }
 
-// emptyMergedCells empties the cells that only repeat the one above, with which they are merged, so that a time counts
-// once. An actor and a duty stay, because they apply to each of their rows.
+// emptyMergedCells ensures that a time limit in a cell that spans several rows is counted only once. Reading a document
+// copies such a merged cell into each of its rows, and emptyMergedCells clears the copies. It keeps the copies of the
+// responsible person and the task, because those apply to every row.
 //
-// merged has an element for each row that came from the annex, with a bit for each such cell. It is nil for a worksheet
-// that is read back, which has no merged cells.
+// The merged parameter has a bitmask for each row of the document. Bit i is set if cell i is merged with the cell
+// above. The slice is nil for a saved worksheet, which has no merged cells.
 func (w *Worksheet) emptyMergedCells(merged []uint32) {
 	var heading, columns Row
 	for i := 0; i < len(w.Rows) && len(merged) > 0; i++ {
 		current := &w.Rows[i]
-		if current.Kind == KindColumns { // the annex does not have this row, and so merged has nothing for it
+		if current.Kind == KindColumns { // the importer added this row, so merged has no element for it
 			heading = w.Rows[i-1]
 			columns = *current
 			continue
@@ -294,8 +319,9 @@ func (w *Worksheet) emptyMergedCells(merged []uint32) {
 		for column, text := range current.Cells {
 			isMerged := merged[0]&(1<<column) != 0
 			meaning := columns.cell(column)
-			// The cells of a heading may reach down into a row of subheadings, where they are no actor and no duty. A
-			// row that is itself a heading keeps all its cells, because they name its columns.
+			// Keep a copy of the person or the task, unless it repeats the column's title. That happens when a header
+			// cell spans down into a row of subheadings. A header row keeps all its cells, because they name the
+			// columns.
 			applies := (meaning == MeansActor || meaning == MeansDuty) && text != heading.cell(column)
 			if isMerged && !applies && current.Kind != KindHeading {
 				current.Cells[column] = ""

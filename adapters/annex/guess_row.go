@@ -8,12 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// guessRows settles the kinds of the rows within each table, and inserts the waits that the annex only implies. The
-// tables are out of date afterwards, and so is g.
+// guessRows refines the guessed row kinds within each table, to find alternative steps, phases (groups of steps) and
+// waiting periods. It also inserts a row wherever the table implies a wait for the applicant but does not list it.
+//
+// It replaces the worksheet's rows, so neither tables nor g may be used afterwards.
 func (g *guesser) guessRows(tables []*table) {
-	needsWait := map[int]bool{} // by the index of a phase
+	needsWait := map[int]bool{} // keyed by the worksheet index of a phase row
 	for _, t := range tables {
-		// Such a table has too many rows to try them against each other, and builder.add leaves it out anyway.
+		// Comparing so many rows with each other would be too slow, and builder.add rejects the table anyway.
 		if t.isTooLong() {
 			continue
 		}
@@ -26,7 +28,7 @@ func (g *guesser) guessRows(tables []*table) {
 		}
 	}
 
-	// The waits are inserted only here, because the tables point into the rows of the worksheet.
+	// Insert the waits last, because the tables point into the worksheet's rows.
 	var rows []Row
 	for i, r := range g.sheet.Rows {
 		if needsWait[i] {
@@ -37,17 +39,19 @@ func (g *guesser) guessRows(tables []*table) {
 	g.sheet.Rows = rows
 }
 
-// impliedWait is the text of a wait that has no row in the annex.
+// impliedWait ("Wait for the applicant") is the text of a waiting period that the importer adds to a table.
 //
 //i18n:keep stored
 const impliedWait = "Chờ người nộp hồ sơ"
 
-// condition matches a text that begins with a condition, and captures that up to a colon or else to the end.
+// condition matches a text that begins with a condition, such as "Nếu ..." (if). It captures the condition up to the
+// first colon or the end of the text.
 //
 //i18n:keep vocabulary
 var condition = pattern(`(?i)^[^\pL\pN]*(?:[a-zđ]\) )?((?:trường hợp|nếu|đối với)[^:]*)`)
 
-// conditionOf returns the condition with which a step begins, for comparison, or "".
+// conditionOf returns the condition at the start of a step's description, such as "if the application is incomplete",
+// normalised for comparison. It returns "" if there is no condition or e is not a step.
 func conditionOf(e *entry) string {
 	match := condition().FindStringSubmatch(e.duty)
 	if match == nil || !e.isWork() {
@@ -56,12 +60,12 @@ func conditionOf(e *entry) string {
 	return i18n.Fold(match[1])
 }
 
-// guessAlternatives takes consecutive steps that begin with different conditions for alternatives. Steps with the same
-// condition follow each other.
+// guessAlternatives marks a step as an alternative to the step above it if the two begin with different conditions. For
+// example, "If approved: ..." and "If refused: ..." are alternatives. Steps with the same condition remain a sequence.
 func (g *guesser) guessAlternatives(t *table) {
 	above := ""
 	for _, e := range t.rows {
-		if e.Kind == KindHeading { // it only repeats on a new page
+		if e.Kind == KindHeading { // a header row repeated on a new page
 			continue
 		}
 
@@ -73,7 +77,8 @@ func (g *guesser) guessAlternatives(t *table) {
 	}
 }
 
-// guessPhases takes a note for a phase if its time is the sum of the steps below it, or if they start again at 1.
+// guessPhases finds the notes in t that are really subheadings for a group of steps, and marks them as KindPhase. A
+// note qualifies if its time equals the sum of the steps below it, or if the next row is a step numbered 1.
 func (g *guesser) guessPhases(t *table) {
 	_, last := t.stepSpan()
 	for i, e := range t.rows[:last] {
@@ -84,7 +89,11 @@ func (g *guesser) guessPhases(t *table) {
 	}
 }
 
-// isSumOf reports whether the time of a row is that of the rows below it, up to the end of some run of steps.
+// isSumOf reports whether the time limit in row e is a subtotal of the steps below it. For example, a subheading may
+// say "5 days" above two steps of 2 and 3 days.
+//
+// The below parameter holds the rows after e. The subtotal must cover the steps from the first of those rows up to a
+// break, such as a note, the next subheading or the end of the table.
 func isSumOf(e *entry, below []*entry) bool {
 	if e.minutes() == 0 {
 		return false
@@ -101,24 +110,29 @@ func isSumOf(e *entry, below []*entry) bool {
 	return false
 }
 
-// maxPhaseName is the most letters of a phase's name. A longer text explains something.
+// maxPhaseName is the length, in characters, from which [headsFirstStep] regards a text as an explanation rather than
+// as the subheading of a group of steps.
 const maxPhaseName = 200
 
-// headsFirstStep reports whether a note names the part that begins with the next row, which is a step numbered 1.
+// headsFirstStep reports whether note seems to be the subheading of a group of steps that starts in the next row. The
+// next row must be a step numbered 1, and the note must be short.
 func headsFirstStep(note, next *entry) bool {
 	if next.Kind != KindStep || next.number != "1" || note.isPageFurniture() {
 		return false
 	}
 
-	// Where a table prints no rows for its phases, a wait stands in this place.
+	// In a table without subheadings, the row before a step 1 can describe a waiting period instead.
 	isWait := note.limits[ordinary].isUncounted || !note.postingLength().isZero()
 	return !isWait && utf8.RuneCountInString(note.duty) < maxPhaseName
 }
 
-// mendSum changes the kind of one row if that makes the steps add up to a stated total. A note with a time may be a
-// step that names nobody, and a step may only sum up its own sub-steps.
+// mendSum uses the table's stated total time to correct a wrong guess. If the steps do not add up to the total, it
+// looks for one row whose reclassification makes them add up, and changes that row's kind.
+//
+// It tries two changes. A note with a time limit can become a step. A step whose time is the sum of its sub-steps can
+// become a subheading (KindPhase).
 func (g *guesser) mendSum(t *table) {
-	isStated := map[int64]bool{} // by minutes
+	isStated := map[int64]bool{} // the stated totals, in minutes
 	for _, stated := range t.statedTotals() {
 		isStated[stated.amount.minutes()] = true
 	}
@@ -130,9 +144,9 @@ func (g *guesser) mendSum(t *table) {
 	for i, e := range t.rows {
 		guessed := e.Kind
 		switch {
-		case e.minutes() == 0: // it has no time to add to the sum, or to take from it
+		case e.minutes() == 0: // reclassifying this row cannot change the sum
 			continue
-		case g.isOpen(e, KindNote): // only a guessed kind may change, and none that the officer has given
+		case g.isOpen(e, KindNote): // never change a kind that the user has set
 			e.Kind = KindStep
 		case g.isOpen(e, KindStep) && sum(subSteps(e, t.rows[i+1:]), ordinary) == e.minutes():
 			e.Kind = KindPhase
@@ -147,11 +161,11 @@ func (g *guesser) mendSum(t *table) {
 	}
 }
 
-// subNumber matches what the number of a sub-step has after that of its step, as in 3.1 and 3a.
+// subNumber matches the suffix that numbers a sub-step, such as the ".1" of "3.1" or the "a" of "3a".
 var subNumber = pattern(`^(?:\.\d+|[a-z])$`)
 
-// subSteps returns the first of the rows below a step, as long as they are steps without a number or with one under
-// its own.
+// subSteps returns the sub-steps of step, which are a prefix of the rows below it. A sub-step is unnumbered, or extends
+// the step's number: step 3 can have the sub-steps 3.1 or 3a.
 func subSteps(step *entry, below []*entry) []*entry {
 	for i, e := range below {
 		rest, isUnder := strings.CutPrefix(e.number, step.number)
@@ -163,11 +177,14 @@ func subSteps(step *entry, below []*entry) []*entry {
 	return below
 }
 
-// guessWaits marks the waits between the steps of a table. It returns the phases that begin at the desk although no
-// row explains why: the applicant has to come back before each of them.
+// guessWaits finds the notes between a table's steps that describe waiting periods, and marks them as KindWait.
+//
+// It also detects waits that the table only implies. A table can group its steps into phases, each under a subheading.
+// If a later phase starts at the front desk, the applicant has to come back first. guessWaits returns the subheadings
+// of such phases that have no wait yet, so that the caller can insert one.
 func (g *guesser) guessWaits(t *table) (unexplained []*entry) {
 	first, _ := t.stepSpan()
-	start := first + 1 // of the rows since the last step
+	start := first + 1 // the index of the first row after the previous step
 	for i := start; i < len(t.rows); i++ {
 		if t.rows[i].Kind != KindStep {
 			continue
@@ -182,8 +199,13 @@ func (g *guesser) guessWaits(t *table) (unexplained []*entry) {
 	return unexplained
 }
 
-// guessWaitsAmong marks the waits among the rows between two steps, of which the second may be the desk's. It returns
-// the phase that lacks a wait, or nil.
+// guessWaitsAmong finds the waiting periods among the rows between two steps. It marks a note as KindWait if the note
+// has a time limit, or says how long a public notice must be displayed.
+//
+// The endsAtDesk parameter says that the second step is done at the front desk. If that step also starts a new phase (a
+// group of steps under a subheading), the applicant has to come back, so the gap needs a wait. If no wait was found,
+// the first note becomes the wait. If there is no note, guessWaitsAmong returns the subheading, so that the caller can
+// insert a wait before it. In all other cases it returns nil.
 func (g *guesser) guessWaitsAmong(gap []*entry, endsAtDesk bool) (unexplained *entry) {
 	notes := filter(gap, func(e *entry) bool { return g.isOpen(e, KindNote) && !e.isPageFurniture() })
 	for _, note := range notes {
@@ -198,13 +220,16 @@ func (g *guesser) guessWaitsAmong(gap []*entry, endsAtDesk bool) (unexplained *e
 	case hasWait, !endsAtDesk, len(phases) == 0:
 	case len(notes) > 0:
 		notes[0].Kind = KindWait
-	case g.isOpen(phases[0], KindPhase): // before a phase that was marked already, the officer has removed the wait
+	// Ask for a wait only if the subheading was guessed just now. Otherwise it comes from a saved worksheet, from which
+	// the user has deleted the wait.
+	case g.isOpen(phases[0], KindPhase):
 		return phases[0]
 	}
 	return nil
 }
 
-// completeWaits gives an owner to each wait that has none. One with a duration waits for a date.
+// completeWaits sets what each waiting period in t waits for, unless the row's Owner already says so. A wait with a
+// duration ends on a date. A wait without a duration lasts until the applicant returns.
 func (t *table) completeWaits() {
 	for _, e := range t.rows {
 		switch {
@@ -217,28 +242,33 @@ func (t *table) completeWaits() {
 	}
 }
 
-// completeDecision marks the deciding step if none is marked. Only a step can keep the mark: that of an alternative
-// goes to its step, and that of a row of another kind is removed.
+// completeDecision ensures that the table has a deciding step, which is the step that signs the final result. If no
+// step has Row.Decides set, it guesses one.
+//
+// Only a row of KindStep may have that flag. If the user set it on an alternative (a task that can replace the step
+// above), it moves to that step. On any other row it is cleared.
 func (t *table) completeDecision() {
-	var step *entry // the last one so far
+	var step *entry // the most recent step
 	for _, e := range t.rows {
 		if e.Kind == KindStep {
 			step = e
 			continue
 		}
-		// An alternative above the first step has no step to take its mark. checkRows asks about such a row.
+		// An alternative above the first step has no step to take its flag. checkRows asks the user about such a row.
 		if e.Kind == KindAlternative && e.Decides && step != nil {
 			step.Decides = true
 		}
 		e.Decides = false
 	}
-	// builder.add leaves out a table that is too long, so it is not worth the work of a proposal.
+	// Do not guess for a table that is too long, because builder.add rejects it anyway.
 	if t.decidingStep() != nil || t.isTooLong() {
 		return
 	}
 
 	proposed, isSure := t.proposeDecision(t.roles())
 	proposed.Decides = true
-	// Whoever checked the row did not see it decide, so that must close neither doubt of [checker.checkDecision].
+	// IsChecked means that the user has confirmed the row, so that no questions are asked about it. The user may have
+	// done so before the row became the deciding step. Clear IsChecked if the guess is uncertain or the steps seem out
+	// of order, so that [checker.checkDecision] asks the user.
 	proposed.IsChecked = proposed.IsChecked && isSure && t.plan().earlyHandOver() == nil
 }

@@ -9,24 +9,29 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// This file finds the published procedure that each table amends.
+// This file determines which published procedure, if any, each imported table amends.
 
-// pairing is a table with a published procedure that it might amend, and what the two have in common.
+// pairing is a candidate match between an imported table and a published procedure that the table might amend. It
+// records the evidence for and against the match.
 type pairing struct {
 	table     *table
 	procedure *published
 
 	hasSameLevel bool
-	hasSameCode  bool    // they share a national code
+	hasSameCode  bool    // they share a code from the national register of procedures
 	hasOtherCode bool    // both have codes, but share none
 	hasSameTitle bool    // ignoring case, accents and punctuation
-	hasOtherLead bool    // see [table.hasOtherLeadThan]
-	similarity   float64 // of their titles: see [likeness]
-	sharedRows   int     // the number of the table's rows whose keys the procedure has kept
+	hasOtherLead bool    // each has a line below its title that the other lacks; see [table.hasOtherLeadThan]
+	similarity   float64 // of the titles, from 0 to 1; see [identity.similarityTo]
+	sharedRows   int     // how many of the table's rows were also in the procedure's previous import
 }
 
-// match sets amends, amendsQuestion or both in the tables that seem to amend a published procedure. A procedure is amended
-// by at most one table, because only one can become its next version.
+// match determines which published procedure each imported table amends, by comparing codes and titles. It stores a
+// match in the table's amends field. If the match is uncertain, it sets the table's amendsQuestion to ask the user, and
+// may leave amends nil.
+//
+// Each procedure is matched with at most one table, because only one table can become its next version. If the
+// procedure was imported without steps, further tables may describe variants of it; see [table.shareWithCases].
 func (c Catalogue) match(tables []*table) {
 	pairings := c.pairings(tables)
 	isSettled := map[*table]bool{}
@@ -37,7 +42,8 @@ func (c Catalogue) match(tables []*table) {
 		isAmended[t.amends] = true
 	}
 
-	// The cases of one procedure share its code, so the titles that agree are settled first, for all tables.
+	// Take the certain matches first, for all tables. Variants of a procedure share its code, so matching by code alone
+	// could choose the wrong variant.
 	slices.SortStableFunc(pairings, byEvidence)
 	for _, p := range pairings {
 		if isOpen(p) && p.isSure() {
@@ -46,8 +52,9 @@ func (c Catalogue) match(tables []*table) {
 		}
 	}
 
-	// The remaining tables are matched by code first, and then by title. In each round the most similar title chooses
-	// first. A table that has got a question is settled too, even if it amends nothing.
+	// Match the remaining tables by code, and then by title. In each round the most similar titles go first. These
+	// matches are uncertain, so proposeBest asks the user about each. The table then gets no other match, even if
+	// proposeBest has left its amends field nil.
 	slices.SortStableFunc(pairings, func(a, b pairing) int { return cmp.Compare(b.similarity, a.similarity) })
 	for _, suggests := range []func(pairing) bool{pairing.isByCode, pairing.isByTitle} {
 		suggested := filter(pairings, suggests)
@@ -71,8 +78,15 @@ func (c Catalogue) match(tables []*table) {
 	}
 }
 
-// shareWithCases finds, among some new tables, the other cases of the procedure that t amends. A catalogue sheet has
-// one row for all of them, so each needs its documents and fee.
+// shareWithCases lets the variants of a procedure inherit its required documents and its fee. Messages for the user
+// call such variants "cases".
+//
+// A procedure may first be imported from a list, as one row without steps. A later document may then give a separate
+// table of steps for each variant, such as "first issue" and "renewal". Only one table, t, can amend the procedure.
+// shareWithCases finds the other variants among the given tables, and points their splits field at the procedure.
+//
+// A table is a variant if it has the procedure's code. A table without a code also counts if it has the same parent
+// titles as t, but the user is asked to confirm.
 func (t *table) shareWithCases(tables []*table) {
 	for _, other := range tables {
 		codes := other.identity().code
@@ -90,16 +104,18 @@ func (t *table) shareWithCases(tables []*table) {
 	}
 }
 
-// proposeBest proposes one of a table's pairings, which are in the order of their likeness.
+// proposeBest chooses the published procedure that a table most likely amends, and asks the user about the match. The
+// candidates must all be for the same table, and be sorted with the most similar title first.
 func proposeBest(candidates []pairing) {
-	// Districts run an adopted procedure, so it outranks those that were only published.
+	// Prefer procedures that districts have adopted to those that were only published.
 	if adopted := filter(candidates, func(p pairing) bool { return p.procedure.isAdopted }); len(adopted) > 0 {
 		candidates = adopted
 	}
 	candidates[0].propose(len(candidates) > 1)
 }
 
-// pairings returns the pairs of a table and a procedure that have a code or much of a title in common.
+// pairings returns the candidate matches between the imported tables and the published procedures. A table and a
+// procedure are a candidate if they share a code or have similar titles.
 func (c Catalogue) pairings(tables []*table) (related []pairing) {
 	identities := make([][]identity, len(c.procedures))
 	for i, p := range c.procedures {
@@ -109,17 +125,18 @@ func (c Catalogue) pairings(tables []*table) (related []pairing) {
 	for _, t := range tables {
 		own := t.identity()
 		for i, p := range c.procedures {
-			// All tables without a title get the same one, so only their steps tell them apart.
+			// All untitled tables get the same placeholder title, so only their steps can identify them.
 			if !t.hasTitle() && !t.hasStepsOf(p.table) {
 				continue
 			}
 
-			// A published file need not state its level, which is then commune.
+			// A published file that states no level is at the commune level.
 			pair := pairing{table: t, procedure: p, hasSameLevel: t.level == cmp.Or(p.Level, commune)}
 			for _, other := range identities[i] {
 				pair.compare(own, other)
 			}
-			// The same title does not imply a high likeness: folding ignores spaces, whereas likeness compares words.
+			// Equal titles can still have a low similarity, because hasSameTitle ignores spaces whereas similarity
+			// compares words.
 			if pair.hasSameCode || pair.hasSameTitle || pair.similarity >= nearTitle {
 				pair.sharedRows = sharedRows(t, p.table)
 				pair.hasOtherLead = t.hasOtherLeadThan(p.table)
@@ -130,19 +147,20 @@ func (c Catalogue) pairings(tables []*table) (related []pairing) {
 	return related
 }
 
-// identity is what a table or a procedure is recognised by.
+// identity holds the code and title by which an imported table is matched with a published procedure.
 type identity struct {
-	code  source.Heading // only its Code is set
-	title string         // folded
-	words wordSet        // of the title
-	plain string         // the title as [words] gives it
+	code  source.Heading // holds the procedure's national code, for comparing with HasCodeOf
+	title string         // normalised by [i18n.Fold]
+	words wordSet        // the significant words of the title
+	plain string         // all words of the title, in order; see the function [words]
 }
 
 func newIdentity(code, title string) identity {
 	return identity{code: source.Heading{Code: code}, title: i18n.Fold(title), words: titleWords(title), plain: words(title)}
 }
 
-// similarityTo returns the [likeness] of two titles. One that begins with the other is near it, however much it adds.
+// similarityTo returns how similar the two titles are, from 0 to 1, based on their shared words. If one title is a
+// prefix of the other, the result is at least nearTitle, the threshold for a possible match.
 func (id identity) similarityTo(other identity) float64 {
 	shared := similarity(id.words, other.words)
 	if begins(id.plain, other.plain) || begins(other.plain, id.plain) {
@@ -153,8 +171,8 @@ func (id identity) similarityTo(other identity) float64 {
 
 func (t *table) identity() identity { return newIdentity(strings.Join(t.codes(), ", "), t.fullTitle()) }
 
-// identities returns that of the file, and that of its rows. The two differ if the title or the code was edited by
-// hand.
+// identities returns the codes and titles by which p can be recognised: those in its YAML file, and those in the table
+// from which it was imported, if any. The two differ if somebody has edited the file by hand.
 func (p *published) identities() []identity {
 	all := []identity{newIdentity(p.Code, p.Title.VI)}
 	if p.table != nil {
@@ -163,7 +181,8 @@ func (p *published) identities() []identity {
 	return all
 }
 
-// compare records what the table has in common with one of the procedure's identities.
+// compare updates p with the result of comparing the table's code and title (own) with the procedure's (other). A
+// procedure can have several titles and codes, so compare may be called repeatedly, and keeps the best match.
 func (p *pairing) compare(own, other identity) {
 	bothHaveCodes := own.code.Code != "" && other.code.Code != ""
 	p.hasSameCode = p.hasSameCode || own.code.HasCodeOf(other.code)
@@ -172,32 +191,39 @@ func (p *pairing) compare(own, other identity) {
 	p.similarity = max(p.similarity, own.similarityTo(other))
 }
 
-// isSure reports whether the table amends the procedure beyond doubt. One national code may have a procedure at each
-// level, and neither amends the other.
+// isSure reports whether the table certainly amends the procedure, so that the user need not be asked. The titles must
+// agree, and nothing may contradict the match. The level of government must also be the same, because communes and
+// provinces can have different procedures under one code.
 func (p pairing) isSure() bool {
 	agreesInTitle := p.hasSameTitle || (p.hasSameCode && p.similarity == 1)
 
-	// Without a common code, the title may be a mere label, and the lines under it may name another procedure.
+	// Different procedures can share a generic title, and give their real names in the lines below it. hasOtherLead
+	// means that those lines conflict. That counts against the match, unless the codes agree.
 	isContradicted := p.hasOtherCode || (p.hasOtherLead && !p.hasSameCode)
 	return p.hasSameLevel && agreesInTitle && !isContradicted
 }
 
-// isByCode reports whether the code suggests that the table amends the procedure.
+// isByCode reports whether the table and the procedure have the same code and level of government.
 func (p pairing) isByCode() bool { return p.hasSameLevel && p.hasSameCode }
 
-// isByTitle reports whether the title suggests that the table amends the procedure.
+// isByTitle reports whether the titles are similar enough to suggest that the table amends the procedure.
 func (p pairing) isByTitle() bool {
-	// The same title at the other level suggests that the level was guessed wrongly.
+	// The procedure belongs to another level of government (commune or province). Accept only an identical title, and
+	// only if the importer guessed the table's level, because that guess may be wrong.
 	if !p.hasSameLevel {
 		return p.table.isLevelGuessed && p.hasSameTitle
 	}
-	// Procedures of one field have similar titles, so a near title is no evidence against two codes. A title with the
-	// same words still counts, because one of the codes may be wrong.
+	// Procedures in one sector have similar titles, so different codes outweigh a title that is merely similar. A title
+	// with exactly the same words still counts, because one of the codes may be wrong.
 	return p.similarity == 1 || (p.similarity >= nearTitle && !p.hasOtherCode)
 }
 
-// propose raises the doubt about a pairing that is not sure. It lets the table amend the procedure if nothing speaks
-// against that but the title. hasRival means that another procedure fits as well.
+// propose handles an uncertain match between an imported table and a published procedure. It sets the table's
+// amendsQuestion, which asks the user whether the table amends the procedure. The hasRival parameter says whether
+// another procedure matches too.
+//
+// It also accepts the match provisionally, by setting the table's amends field. It does not do so if there is a rival,
+// or if the codes or levels of government differ.
 func (p pairing) propose(hasRival bool) {
 	t := p.table
 	title := shorten(p.procedure.Title.VI, 120)
@@ -218,7 +244,11 @@ func (p pairing) propose(hasRival bool) {
 	}
 }
 
-// byEvidence orders sure pairings, the best first. It matters if several tables or several procedures have one title.
+// byEvidence is a comparison function for candidate matches between an imported table and a published procedure. It
+// sorts the best-supported matches first: by an identical title, then by a shared code, then by whether a district has
+// adopted the procedure, and then by the number of shared rows.
+//
+// The order decides which match wins when several tables or several published procedures have the same title.
 func byEvidence(a, b pairing) int {
 	return cmp.Or(
 		trueFirst(a.hasSameTitle, b.hasSameTitle),
@@ -228,7 +258,7 @@ func byEvidence(a, b pairing) int {
 	)
 }
 
-// trueFirst compares two flags so that true sorts before false.
+// trueFirst compares two booleans so that true sorts before false.
 func trueFirst(a, b bool) int {
 	switch {
 	case a == b:
@@ -239,7 +269,9 @@ func trueFirst(a, b bool) int {
 	return 1
 }
 
-// sharedRows counts the rows of a table whose keys a former table has too. former may be nil.
+// sharedRows counts the rows that a table has in common with a previously imported table. The count breaks ties when a
+// table could amend several procedures. Rows are compared by Key, a hash of their original text. It returns 0 if the
+// former table is nil.
 func sharedRows(t, former *table) int {
 	if former == nil {
 		return 0
@@ -252,13 +284,16 @@ func sharedRows(t, former *table) int {
 	return len(filter(t.rows, func(row *entry) bool { return hasKey[row.Key] }))
 }
 
-// hasStepsOf reports whether a table has just the steps of a former one, which may be nil.
+// hasStepsOf reports whether t has the same steps as former, in the same order. It returns false if former is nil.
 func (t *table) hasStepsOf(former *table) bool {
 	return former != nil && slices.EqualFunc(t.steps(), former.steps(), (*entry).isSameAs)
 }
 
-// hasOtherLeadThan reports whether a table and a former one, which may be nil, each have a line in their lead that the
-// other lacks. A line that was only added or removed contradicts nothing.
+// hasOtherLeadThan reports whether t and former have conflicting lines between the title and the first step. A conflict
+// suggests that they are different procedures despite having the same title.
+//
+// The lines conflict if each table has a line that the other lacks, so merely adding or removing a line is not a
+// conflict. It returns false if former is nil.
 func (t *table) hasOtherLeadThan(former *table) bool {
 	if former == nil {
 		return false
@@ -271,7 +306,8 @@ func (t *table) hasOtherLeadThan(former *table) bool {
 	return exceeds(own, other) && exceeds(other, own)
 }
 
-// lead returns the folded lines between the title and the first step that could name the procedure.
+// lead returns the lines between t's title and its first step that could be the procedure's name, normalised for
+// comparison. They help to distinguish tables that have the same generic title.
 func (t *table) lead() (lines []string) {
 	first, _ := t.stepSpan()
 	for _, e := range t.rows[:first] {
@@ -282,13 +318,14 @@ func (t *table) lead() (lines []string) {
 	return lines
 }
 
-// nearTitle is the least likeness of two titles that may name one procedure.
+// nearTitle is the minimum similarity, from 0 to 1, at which two titles may refer to the same procedure.
 const nearTitle = 0.8
 
-// wordSet holds the different words of a title.
+// wordSet is the set of significant words in a title.
 type wordSet map[string]bool
 
-// titleWords returns the words of a title, without those that tell no procedure from another.
+// titleWords returns the set of words in title, in lower case and without accents. It omits common words that do not
+// help to distinguish procedures, such as "và" (and).
 func titleWords(title string) wordSet {
 	set := wordSet{}
 	for word := range strings.FieldsSeq(words(title)) {
@@ -299,7 +336,8 @@ func titleWords(title string) wordSet {
 	return set
 }
 
-// similarity returns the share of their words that two titles have in common, from 0 to 1.
+// similarity returns the overlap of two word sets, from 0 to 1 (the Dice coefficient). For example, two sets of five
+// words that share four words have a similarity of 0.8.
 func similarity(a, b wordSet) float64 {
 	shared := 0
 	for word := range a {

@@ -9,42 +9,46 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// maxSteps is the most steps and waits of the short form.
+// maxSteps is the maximum number of steps and waiting periods in a procedure that is written as a list of steps.
 const maxSteps = 56
 
-// collect is the name of the hand-over.
+// collect is the reserved name of the final step, in which the applicant collects the result.
 const collect = "collect"
 
-// outline is what the marks of a table come to. The doubts, the file and the report are all made from it.
+// outline is the intermediate form between an imported table and a procedure file. It adds the steps, roles and total
+// times that follow from the table's rows. The YAML file, the report and the questions for the user are all generated
+// from it.
 type outline struct {
 	*table
-	roles    map[*entry]role // of the steps and alternatives
-	totalRow *entry          // the row that states the total, or else the title
-	balances []balance       // the ordinary one, and then one for each class that has its own limits
-	states   []*state        // the steps and waits of the procedure, in order
+	roles    map[*entry]role // the role for each step and alternative step
+	totalRow *entry          // the row that states the total time, or else the title row
+	// balances compares the stated total time with the sum of the steps. The first element is for the default limits.
+	// Any others are for classes of districts that have their own limits, such as remote communes.
+	balances []balance
+	states   []*state // the steps and waiting periods, in order
 }
 
-// state is a step or a wait of the procedure.
+// state is a step or a waiting period of the procedure that is being generated from a table.
 type state struct {
-	// rows has its row, and then those of its alternatives.
+	// rows holds the state's own table row, followed by the rows of any alternative tasks.
 	rows []*entry
 	name string
-	// document is the name of the intermediate result that it issues, or "".
+	// document is the identifier of the interim document that the step gives to the applicant, or "".
 	document string
-	role     // zero in a wait
-	// within is the value of that key, or "". withinIn has the limits of the classes in which it differs.
+	role     // zero for a waiting period
+	// within is the time limit as written in the YAML file, or "". withinIn overrides it for classes of districts, such
+	// as remote communes.
 	within   string
 	withinIn map[string]string
-	// pauses is set if a step has a limit, but the total does not count it.
+	// pauses is true if the step has a time limit that is excluded from the procedure's total.
 	pauses bool
 }
 
-// row returns the state's own row.
 func (s *state) row() *entry { return s.rows[0] }
 
 func (s *state) isWait() bool { return s.row().Kind == KindWait }
 
-// waitsFor returns what a wait waits for, or "" for a step.
+// waitsFor returns what ends a waiting period: forApplicant or forDate. It returns "" if s is a step.
 func (s *state) waitsFor() string {
 	if !s.isWait() {
 		return ""
@@ -52,7 +56,7 @@ func (s *state) waitsFor() string {
 	return s.row().Owner
 }
 
-// written returns who does a step, in the words of the annex, or "" for a wait.
+// written returns who does the step, in the table's original words. It returns "" if s is a waiting period.
 func (s *state) written() string {
 	if s.isWait() {
 		return ""
@@ -60,16 +64,17 @@ func (s *state) written() string {
 	return s.row().actor
 }
 
-// duty returns the texts of the state's rows.
+// duty returns the description of the state's task. If the step has alternative tasks, they are joined with " / ".
 func (s *state) duty() string {
 	var duties []string
 	for _, e := range s.rows {
 		duties = append(duties, e.text())
 	}
-	return cmp.Or(strings.Join(duties, " / "), impliedWait) // only a wait that the officer added can be without words
+	return cmp.Or(strings.Join(duties, " / "), impliedWait) // a wait that the user added may have no text
 }
 
-// issues returns the title of the first intermediate result among the state's rows, or "".
+// issues returns the title of the interim document that the step gives to the applicant, or "" if there is none. If
+// several of the step's rows name a document, the first wins.
 func (s *state) issues() (title string) {
 	for _, e := range s.rows {
 		title = cmp.Or(title, e.Issues)
@@ -77,7 +82,8 @@ func (s *state) issues() (title string) {
 	return title
 }
 
-// amountIn returns the length of a step or of a wait for a date in a class, or zero.
+// amountIn returns the duration of s for a class of districts, such as remote communes. It returns zero if the table
+// gives no duration. For a step with alternative tasks, it uses the longest.
 func (s *state) amountIn(class string) amount {
 	if !s.isWait() {
 		return s.longest(class).limitIn(class).amount
@@ -85,19 +91,22 @@ func (s *state) amountIn(class string) amount {
 	return s.row().waitLengthIn(class)
 }
 
-// longest returns the first of the state's rows that has the longest time in a class.
+// longest returns the row with the longest time limit among the step's alternative tasks, preferring the first on a
+// tie. The class parameter selects the column of limits, such as the column for remote communes.
 func (s *state) longest(class string) *entry {
 	return slices.MaxFunc(s.rows, func(a, b *entry) int {
 		return cmp.Compare(a.limitIn(class).counted, b.limitIn(class).counted)
 	})
 }
 
-// outline works out the roles, the totals and the states of a table.
+// plan converts the rows of t into an outline of the procedure: its states, with their names, roles and time limits,
+// and its total time. Each step and each waiting period becomes a state. An alternative task joins the state of the
+// step above it.
 func (t *table) plan() *outline {
 	result := &outline{table: t, roles: t.roles()}
 	result.totalRow, result.balances = t.balances()
 
-	var step *state // the last one so far
+	var step *state // the most recent step
 	for _, e := range t.rows {
 		switch {
 		case e.Kind == KindStep:
@@ -106,7 +115,8 @@ func (t *table) plan() *outline {
 		case e.Kind == KindWait:
 			result.states = append(result.states, &state{rows: []*entry{e}})
 		case e.Kind == KindAlternative && step != nil:
-			// An alternative above the first step has no state to join. It is left out, and checkRows asks about it.
+			// An alternative above the first step has no state to join, so it is skipped. checkRows asks the user about
+			// it.
 			step.rows = append(step.rows, e)
 		}
 	}
@@ -117,14 +127,16 @@ func (t *table) plan() *outline {
 	return result
 }
 
-// nameStates names each state after the first words of its duty, and the hand-over collect.
+// nameStates gives each state a unique name, made from the first words of its task. If the last step only hands over
+// the result at the front desk, it gets the reserved name "collect".
 func (p *outline) nameStates() {
 	names := newNamer("_", map[string]bool{})
 	for _, s := range p.states {
 		s.name = names.take(keyName(s.duty(), "buoc"))
 	}
 
-	// The hand-over comes after the case is settled. A last step with a time of its own stays a timed step.
+	// A case already counts as resolved when it reaches "collect". The last step therefore keeps its ordinary name if
+	// it still decides, issues a document or has a time limit.
 	last := p.states[len(p.states)-1]
 	isAtOwnDesk := last.role == role{owner: desk}
 	hasWork := last.row().Decides || last.issues() != "" || p.hasTime(last)
@@ -133,7 +145,9 @@ func (p *outline) nameStates() {
 	}
 }
 
-// nameDocuments names the intermediate results. Two states issue the same one if their titles differ at most in case.
+// nameDocuments gives an identifier to each interim document, and stores it in state.document. An interim document is
+// one that a step issues to the applicant before the final result. Documents get the same identifier if their titles
+// are equal, ignoring case.
 func (p *outline) nameDocuments() {
 	names := newNamer("_", map[string]bool{})
 	byTitle := map[string]string{}
@@ -146,22 +160,26 @@ func (p *outline) nameDocuments() {
 	}
 }
 
-// documentStem returns a name from all the words of a title that fit, because the titles of documents begin alike.
+// documentStem derives an identifier from a document's title, such as "giay_xac_nhan" from "Giấy xác nhận". Unlike
+// keyName, it is not limited to four words, because many document titles begin with the same words.
 func documentStem(title string) string {
 	stem := strings.ReplaceAll(NameOf(title), "-", "_")
-	if !strings.Contains(stem, "_") { // one word alone could be reserved
+	if !strings.Contains(stem, "_") { // a single word could be a reserved word
 		return keyName(title, "giay")
 	}
 	return stem
 }
 
-// hasTime reports whether a step adds to the sum in any class.
+// hasTime reports whether s has a time limit that counts towards the procedure's total, in any column of limits.
 func (p *outline) hasTime(s *state) bool {
 	return slices.ContainsFunc(p.balances, func(b balance) bool { return sum(s.rows, b.class) > 0 })
 }
 
-// keyName returns a name from the first words of a text. It has at least two parts, so that it is no reserved word,
-// and begins with the prefix if the text has fewer.
+// keyName derives an identifier for a procedure file from the first four words of a text. For example, "Thẩm định hồ
+// sơ" becomes "tham_dinh_ho_so".
+//
+// A single word could be a reserved word, so the prefix is added to it. With the prefix "buoc" (step), "Ký" becomes
+// "buoc_ky".
 func keyName(text, prefix string) string {
 	parts := strings.Split(cmp.Or(NameOf(unnumbered(text)), prefix), "-")
 	if len(parts) == 1 {
@@ -170,12 +188,12 @@ func keyName(text, prefix string) string {
 	return strings.Join(parts[:min(len(parts), 4)], "_")
 }
 
-// namer hands out names that differ from each other.
+// namer makes names unique by appending a number to duplicates, as in "review", "review_2" and "review_3".
 type namer struct {
-	separator string          // between a stem and its number
-	taken     map[string]bool // the names that are no longer free
-	// lastNumber has the last number that was tried for a stem. Without it, thousands of equal titles would each try
-	// all the numbers before their own.
+	separator string          // goes between a name and its number
+	taken     map[string]bool // the names already in use
+	// lastNumber holds the last number that was tried for each name. Without it, numbering thousands of equal names
+	// would take quadratic time.
 	lastNumber map[string]int
 }
 
@@ -183,7 +201,8 @@ func newNamer(separator string, taken map[string]bool) *namer {
 	return &namer{separator: separator, taken: taken, lastNumber: map[string]int{}}
 }
 
-// take returns the stem or, if that is taken, the stem with the first free number from 2.
+// take reserves and returns a unique name. The name is stem if that is free, and otherwise stem with the first free
+// number, starting at 2.
 func (n *namer) take(stem string) string {
 	name := stem
 	for n.taken[name] {
@@ -194,31 +213,36 @@ func (n *namer) take(stem string) string {
 	return name
 }
 
-// notCounted is the limit of a step that pauses the total for as long as it takes.
+// notCounted ("time not counted") is the time limit that a procedure file gives to a step that has no deadline and is
+// excluded from the total time.
 //
 //i18n:keep stored
 const notCounted = "Không tính thời gian"
 
-// setLimits gives each state its limits. A step without any is bound only by the total.
+// setLimits converts each state's time cell into the time limit to write in the YAML file. A step with an empty cell
+// shares the limit of the step above it, if that limit counts towards the total. A step that gets no limit is bound
+// only by the procedure's total time.
 func (p *outline) setLimits() {
-	var timed *state // the step whose limit an empty cell shares, or nil
+	var timed *state // the step whose limit an empty cell would share, or nil
 	for _, s := range p.states {
 		own := s.longest(ordinary)
 		time := own.limits[ordinary]
 
 		switch {
-		case s.name == collect: // the hand-over has no limit, as the applicant may come at any time
+		// The last step, in which the applicant collects the result, has no limit. The applicant may come at any time.
+		case s.name == collect:
 		case s.waitsFor() == forDate:
 			s.within = own.waitLength().String()
 			p.setClassLimits(s)
-		case s.isWait(): // the applicant has no limit
+		case s.isWait(): // a wait for the applicant has no limit
 		case own.time() == "" && timed != nil && !p.hasTime(s):
-			// An empty cell under a limit is taken for one merged cell that covers both rows, unless the step has a
-			// time in the column of a class. timed stays, because the cell may cover the next row too.
+			// The step's time cell is empty, and no other time column gives it a limit. Treat the cell as merged with
+			// the one above, so that both steps share one limit. Leave the variable timed unchanged, because the merged
+			// cell may cover the next row too.
 			s.within = "as " + timed.name
 			continue
 		case time.isUncounted && time.amount.isZero():
-			// The cell keeps the step out of the total, and gives it no length.
+			// The cell excludes the step from the total, and gives no duration.
 			s.within = notCounted
 		default:
 			s.within = time.amount.String()
@@ -226,7 +250,7 @@ func (p *outline) setLimits() {
 			p.setClassLimits(s)
 		}
 
-		// Only a step's counted time can be shared by an empty cell below it.
+		// An empty cell can share only a step's limit, and only if that limit counts towards the total.
 		timed = nil
 		if !s.isWait() && time.counted > 0 {
 			timed = s
@@ -234,7 +258,9 @@ func (p *outline) setLimits() {
 	}
 }
 
-// setClassLimits gives a state the limits of the classes in which it differs from the ordinary one.
+// setClassLimits fills s.withinIn with the step's time limits for special classes of districts, such as remote
+// communes. Each element of p.balances after the first names one such class. A class is omitted if its limit is missing
+// or equals the default.
 func (p *outline) setClassLimits(s *state) {
 	s.withinIn = map[string]string{}
 	usual := s.amountIn(ordinary)
@@ -246,16 +272,21 @@ func (p *outline) setClassLimits(s *state) {
 	}
 }
 
-// classTitle returns the heading of a class's column, or else the name of the class.
+// classTitle returns a display title for a class of districts that has its own time limits, such as remote communes. It
+// uses the title of the class's table column, or else the name of the class.
 func (p *outline) classTitle(class string) string {
 	title := cmp.Or(p.steps()[0].heading.columnTitle(class), class)
-	if title == strings.ToUpper(title) { // pages would shout a heading in capitals
+	if title == strings.ToUpper(title) { // avoid showing a title all in capitals
 		title = i18n.Capitalise(strings.ToLower(title))
 	}
 	return title
 }
 
-// offices returns the other offices at which steps are done, except the commune, which a field names.
+// offices returns the outside offices that do steps of the procedure, such as the tax office. The YAML file must
+// declare these offices.
+//
+// A commune that takes part in a provincial procedure is not listed. It differs from case to case, so each case names
+// it in the data field "place".
 func (p *outline) offices() []Office {
 	var offices []Office
 	for _, s := range p.states {
@@ -274,7 +305,7 @@ func (p *outline) offices() []Office {
 	return offices
 }
 
-// actorsAt returns who does the steps at an office, in the words of the annex.
+// actorsAt returns who does each step at the given office, in the table's original words.
 func (p *outline) actorsAt(office string) (actors []string) {
 	for _, s := range p.states {
 		if s.at == office {
@@ -284,8 +315,12 @@ func (p *outline) actorsAt(office string) (actors []string) {
 	return actors
 }
 
-// borrowedSpeller returns the row of an actor that names an office, if the steps at that office give it no title.
-// Otherwise, or without such a row, it returns nil.
+// borrowedSpeller finds a worksheet row that spells out an office's name, for use as its display title. It is needed
+// when the table's own steps do not name the office. Another table in the worksheet may name it, as in "Director of the
+// Health Department".
+//
+// It returns the first row of KindActor (a text that says who does a step) that names the office. It returns nil if
+// there is no such row, or if the table's own steps provide a title.
 func (p *outline) borrowedSpeller(office string) *entry {
 	if officeTitle(office, p.actorsAt(office)) != "" {
 		return nil
@@ -293,7 +328,8 @@ func (p *outline) borrowedSpeller(office string) *entry {
 	return p.spellers[office]
 }
 
-// checkFits returns an error if the short form cannot express the table.
+// checkFits returns an error for the user if the table cannot be written as a plain list of steps, the "short form" of
+// a procedure file. That happens if the table has too many steps, lacks a required duration, or needs a branch.
 func (p *outline) checkFits() error {
 	if len(p.states) > maxSteps {
 		return errTooLong
@@ -307,8 +343,8 @@ func (p *outline) checkFits() error {
 			return i18n.NewError("the row «%s» waits for a date, but does not say how long; write the duration in the time column", s.row().excerpt())
 		}
 		for _, alternative := range s.rows[1:] {
-			// A state has one role. An alternative that names nobody is done by whoever does its step, although p.roles
-			// has the default for it.
+			// A step and its alternatives form one state, which can have only one role. An alternative that names
+			// nobody shares the role of its step.
 			if !alternative.namesNobody() && p.roles[alternative] != s.role {
 				return i18n.NewError("the alternatives «%s» and «%s» are done by different people, which needs a branch that a table cannot express; write this procedure in the long form (YAML with states and transitions)", s.row().excerpt(), alternative.excerpt())
 			}

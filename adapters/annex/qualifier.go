@@ -8,35 +8,43 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file keeps the words that qualify a time limit from being dropped. It lists what the import understands, so that
-// any other word beside a limit is asked about.
+// This file detects qualifiers: words that change the meaning of a time limit, such as "after the site inspection". The
+// importer reads only the duration, so a qualifier would be lost silently. The code below therefore removes all wording
+// that is known to be harmless, and asks the user about any words that remain.
 
-// These patterns match the result of [words].
+// Patterns for the Vietnamese wording around a time limit. They match text that [words] has converted to lower case
+// without diacritics.
 //
 //i18n:keep vocabulary
 var (
-	// neutralWords say only what holds for every limit.
+	// neutralWords matches phrases that do not change a limit, such as "at most" and "from receipt of the application".
 	neutralWords = pattern(`\b(?:(?:ke |tinh )?tu (?:ngay|khi) (?:tiep )?nhan (?:duoc |day |du )*ho so(?: day du| va| hop le)*|` +
 		`khong qua|toi da|cham nhat|thoi (?:gian|han)|giai quyet|thuc hien|thu tuc(?: hanh chinh)?|tthc|ho so|truong hop nay|` +
 		`gio (?:hanh chinh|lam viec)|(?:theo|khong) quy dinh|tuong duong|tong(?: cong| so)?|^cong|\d+ buoc|trong|la|^khong$)\b`)
-	// sameDayWords are the usual wording of what [sameDayLimit] reads.
+	// sameDayWords matches the usual wording of a same-day limit, which [sameDayLimit] parses.
 	sameDayWords = pattern(`^(?:ngay )?trong ngay(?: lam viec)?(?: tiep nhan(?: ho so| yeu cau)?)?` +
 		`(?:(?: neu| truong hop| tiep| nhan| ho so)* sau 1\d ?(?:gio|h)(?: ?[0-5]\d)?(?: ma khong giai quyet duoc ngay)?` +
 		`(?: thi| tra ket qua| giai quyet| trong| vao| ngay| lam viec)* (?:tiep theo|hom sau))?`)
-	// formerLimit is what a reduction has replaced.
+	// formerLimit matches an obsolete limit, such as the "10 days reduced to" in "10 days reduced to 7 days".
 	formerLimit = pattern(`\d+ (?:ngay|gio)(?: lam viec)? (?:cat )?giam con\b`)
-	// uncountedWords keep a step or a wait out of the total.
+	// uncountedWords matches "not counted", which excludes a step or a wait from the procedure's total time.
 	uncountedWords = pattern(`\bkhong tinh(?: vao)?\b`)
-	// remarkOnTime marks a remark that qualifies a limit although it stands apart from it.
+	// remarkOnTime matches phrases such as "after 15:00", "excluding" and "extended". They can qualify a limit even if
+	// they appear in a separate note.
 	remarkOnTime = pattern(`\b(?:(?:sau|truoc) \d+ ?(?:gio|h)|khong (?:tinh|ke|bao gom) |keo dai|tang them)`)
 )
 
-// writtenCutOff matches a cut-off as the procedure language writes it.
+// writtenCutOff matches a cut-off time in the syntax of procedure files, such as "giờ chốt 15:00". An application that
+// arrives at or after the cut-off counts as arriving on the next working day.
 //
 //i18n:keep vocabulary
 var writtenCutOff = pattern(`giờ chốt \d\d:\d\d`)
 
-// withCutOff returns a total with the cut-off that a text gives it, and the text without that.
+// withCutOff formats a procedure's total time limit, together with any cut-off time that the text mentions. An
+// application that arrives after the cut-off counts as received on the next working day. For example, the total "5
+// ngày" (5 days) and the text "giờ chốt 15:00" (cut-off 15:00) give "5 ngày, giờ chốt 15:00".
+//
+// The second result is the rest of the text, in lower case, so that the caller can look for other conditions.
 func withCutOff(total amount, text string) (within, rest string) {
 	text = strings.ToLower(text)
 	written := writtenCutOff().FindString(text)
@@ -45,13 +53,17 @@ func withCutOff(total amount, text string) (within, rest string) {
 	}
 
 	within = total.String() + ", " + written
-	if _, err := calendar.ParseLimit(within); err != nil { // only whole days and months can have one
+	if _, err := calendar.ParseLimit(within); err != nil { // only a limit in whole days or months can have a cut-off
 		return total.String(), text
 	}
 	return within, strings.Replace(text, written, "", 1)
 }
 
-// unreadWords returns, in the form of [words], what a text says besides the amount that was read from it.
+// unreadWords returns the words of a time limit that the importer did not understand, or "" if it understood
+// everything. The read parameter is the duration that was parsed from text.
+//
+// The function removes that duration and harmless phrases such as "at most". For example, "at most 3 days after the
+// inspection" leaves "after the inspection". The result is in lower case and has no diacritics.
 func unreadWords(text string, read amount) string {
 	text = inDigits(hoursADay().ReplaceAllString(text, " "))
 	if compound().MatchString(text) || bareNumber().MatchString(text) {
@@ -62,9 +74,10 @@ func unreadWords(text string, read amount) string {
 		if firstAmount(written, "").minutes() != read.minutes() {
 			return written
 		}
-		return amountForm().FindStringSubmatch(written)[1] + " " // a word such as "sau" (after) is no part of the amount
+		return amountForm().FindStringSubmatch(written)[1] + " " // keep a preceding word such as "sau" (after)
 	})
-	rest := words(strings.TrimPrefix(text, read.number+" ")) // the heading may have given the unit
+	// The text may start with a bare number whose unit is in the column heading.
+	rest := words(strings.TrimPrefix(text, read.number+" "))
 	rest = formerLimit().ReplaceAllString(rest, "")
 	if strings.HasPrefix(read.unit, sameDay) {
 		rest = sameDayWords().ReplaceAllString(rest, "")
@@ -72,7 +85,11 @@ func unreadWords(text string, read amount) string {
 	return strings.TrimSpace(neutralWords().ReplaceAllString(rest, ""))
 }
 
-// checkQualifier asks about the time of a step or a wait in a class, if it says more than was read.
+// checkQualifier asks the user about extra words in the time limit of a step or a waiting period, as in "3 days after
+// the inspection". Such words may change the limit, but are not imported.
+//
+// A table can have a column of limits for each class of districts, such as remote districts. The class parameter
+// selects the column.
 func (c *checker) checkQualifier(e *entry, class string) {
 	unread := unreadWords(e.times[class], e.limits[class].amount)
 	if strings.Trim(uncountedWords().ReplaceAllString(unread, ""), " 0") != "" {
@@ -80,11 +97,17 @@ func (c *checker) checkQualifier(e *entry, class string) {
 	}
 }
 
-// checkTotalQualifiers asks about the words beside each statement of the total, and about remarks on the time.
+// checkTotalQualifiers asks the user about extra words that may change the procedure's total time limit, as in "10
+// days, excluding the public notice period". Such words would otherwise be lost on import. It checks these texts in
+// order:
+//
+//   - the total's cell in each column of time limits
+//   - the other text of every row that states the same total
+//   - the table's free-text remarks
 func (c *checker) checkTotalQualifiers() {
 	for _, b := range c.balances {
 		_, rest := withCutOff(b.stated, c.totalRow.times[b.class])
-		isAsked := b.isRight() && c.totalRow.limits[b.class].isUnclear // by checkTotal
+		isAsked := b.isRight() && c.totalRow.limits[b.class].isUnclear // checkTotal already asks about this cell
 		if !b.stated.isZero() && !isAsked && unreadWords(rest, b.stated) != "" {
 			c.askAboutQualifier(c.totalRow, c.totalRow.times[b.class])
 		}
@@ -109,7 +132,11 @@ func (c *checker) checkTotalQualifiers() {
 	}
 }
 
-// wordsOnTotal returns what a row that states the total says about it outside the columns of times.
+// wordsOnTotal returns the text that accompanies a procedure's total time limit, so that it can be checked for
+// conditions such as "excluding the inspection". The receiver must be a row that states the total.
+//
+// For a title, the result is only the part that gives the time, such as "(5 days)". For any other row, it is the text
+// in the columns for the task and the responsible person.
 func (e *entry) wordsOnTotal() string {
 	if e.Kind != KindTitle {
 		return strings.TrimSpace(strings.TrimPrefix(e.duty, e.number+".") + " " + e.actor)
@@ -122,7 +149,9 @@ func (e *entry) wordsOnTotal() string {
 	return strings.Join(filter(brackets().FindAllString(text, -1), amountForm().MatchString), " ")
 }
 
-// remarks returns the notes before and after the steps, and the cells in the columns that are not used.
+// remarks returns the free text in a table of steps that is not imported, so that it can be checked for conditions on
+// the time limit. It returns the notes before the first step, the notes after the last step, and the cells in unused
+// columns.
 func (t *table) remarks() (texts []string) {
 	first, last := t.stepSpan()
 	for i, e := range t.rows {

@@ -11,52 +11,58 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Question is a question about one or more rows of a worksheet. It closes when its cause is corrected, or when its rows
-// are checked.
+// Question asks the user about rows that the importer may have misunderstood. The user answers by correcting the rows
+// in the worksheet, or by marking the rows as checked.
 type Question struct {
-	// Code is one of the constants that begin with Doubt.
+	// Code is the kind of question, such as QuestionTime.
 	Code string `json:"code"`
-	// Lines are the lines of its rows in the annex, in ascending order. A row that the officer added has none.
+	// Lines lists the line numbers of the rows in the imported file, in ascending order. A row that the user added has
+	// no line number.
 	Lines []int `json:"lines"`
-	// Text is the question, for a person.
+	// Text is the question, in the language of the report.
 	Text string `json:"text"`
-	// Rows has the indexes of its rows in Worksheet.Rows.
+	// Rows lists the rows in question, as indexes into Worksheet.Rows.
 	Rows []int `json:"-"`
-	// Procedures has the indexes in Report.Procedures of those that it concerns.
+	// Procedures lists the affected procedures, as indexes into Report.Procedures.
 	Procedures []int `json:"-"`
 }
 
-// The codes of doubts.
+// Values of [Question.Code], which says what the importer is unsure about.
 const (
-	QuestionColumn  = "column"  // there is a second column of times
-	QuestionActor   = "actor"   // an actor is not understood, or a step names nobody
-	QuestionRow     = "row"     // a row has no clear part in the procedure, or the title is missing
-	QuestionTime    = "time"    // a cell is not one limit, or words qualify the limit
-	QuestionSum     = "sum"     // the total is missing, or differs from the sum of the steps
-	QuestionWait    = "wait"    // a wait is not of a usual sort
-	QuestionDecides = "decides" // another step may decide, or the hand-over comes first
-	QuestionAmends  = "amends"  // the table may amend another procedure, or none
+	QuestionColumn  = "column"  // the table has a second column of time limits
+	QuestionActor   = "actor"   // it is unclear who performs a step
+	QuestionRow     = "row"     // the purpose of a row is unclear, or the title is missing
+	QuestionTime    = "time"    // a cell does not hold exactly one time limit, or has extra words
+	QuestionSum     = "sum"     // the total time is missing, or differs from the sum of the steps
+	QuestionWait    = "wait"    // a waiting period may really be an office's work
+	QuestionDecides = "decides" // it is unclear which step signs the result, or the steps seem out of order
+	QuestionAmends  = "amends"  // it is unclear whether the table amends a published procedure
 )
 
-// question is a question about one row, before it is joined with those of other rows.
+// question is a question for the user about a single row. Questions with the same code and words are later merged into
+// one [Question].
 type question struct {
 	code string
 	row  *entry
-	// words is equal in the doubts of one code that make one question.
+	// words is the merge key. It is usually the lower-case text that caused the question.
 	words string
 	text  i18n.Text
-	// isAnswered means that the officer has dealt with the row.
+	// isAnswered is true if the user has already accepted or corrected the row.
 	isAnswered bool
 }
 
-// checker finds the doubts of one table. It reads only the worksheet, so a wrong correction raises a doubt like a wrong
-// guess.
+// checker collects questions for the user about the parts of a table of steps that the importer may have misunderstood.
+// The user must answer them before the table is imported as a procedure.
+//
+// The checks do not distinguish the importer's guesses from the user's corrections, so a faulty correction raises a
+// question too.
 type checker struct {
 	*outline
 	questions []question
 }
 
-// questions returns all doubts about the table, including those that are answered.
+// questions checks a table of steps for anything that the importer may have misunderstood, and returns a question for
+// the user about each doubt. The result includes questions that the user has already answered.
 func (p *outline) questions() []question {
 	c := &checker{outline: p}
 	c.checkColumns()
@@ -70,21 +76,28 @@ func (p *outline) questions() []question {
 	return c.questions
 }
 
-// ask adds a doubt. It is one question with those of other rows that have the same code and words.
+// ask records a question for the user about a row that the importer may have misunderstood. The question counts as
+// answered if the user has marked the row as checked.
+//
+// The code parameter is the kind of question, such as QuestionTime. The words parameter identifies its subject, such as
+// the phrase that caused it. The report merges questions with the same code and words, so the user is asked only once
+// about a phrase that occurs in fifty rows.
 func (c *checker) ask(code string, row *entry, words string, text i18n.Text) {
 	found := question{code: code, row: row, words: strings.ToLower(words), text: text, isAnswered: row.IsChecked}
 	c.questions = append(c.questions, found)
 }
 
-// askAlone adds a doubt that concerns only this table.
+// askAlone records a question about a row. Unlike with [checker.ask], the report never merges the question with
+// questions about other tables.
 func (c *checker) askAlone(code string, row *entry, text i18n.Text) {
 	c.ask(code, row, "table "+strconv.Itoa(c.title.index), text)
 }
 
-// excerpt returns the beginning of what a row says, for a question.
+// excerpt returns the row's text, shortened to 80 characters so that a message can quote it.
 func (e *entry) excerpt() string { return shorten(e.text(), 80) }
 
-// checkColumns asks about a second column of times under the headings of the steps.
+// checkColumns asks the user what a second column of time limits means, if the table has such a column. It checks each
+// heading row that has steps below it.
 func (c *checker) checkColumns() {
 	var seen []*entry
 	for _, step := range c.steps() {
@@ -100,20 +113,23 @@ func (c *checker) checkColumns() {
 	}
 }
 
-// columnQuestion returns the question about a second column of times under a heading, or the zero text.
+// columnQuestion returns the question to ask the user if a table's heading row has two columns of time limits. The
+// second column may apply only to certain districts, such as remote ones, or it may replace the first column. The
+// result is zero if there is nothing to ask.
 func columnQuestion(heading *entry) i18n.Text {
-	// The question names only the first class, because one check of the row of meanings answers for all its columns.
+	// Name only the first class of districts, because the user confirms all columns at once by checking the row of
+	// KindColumns.
 	if classes := heading.classes(); len(classes) > 0 {
 		title := shorten(heading.columnTitle(classes[0]), 120)
-		if title == "" { // the heading of the column before it may span both
+		if title == "" { // the heading of the previous column may span both columns
 			return i18n.T("There is a second column of times, without a title. Does it give the limits for a class of communes?")
 		}
 		return i18n.T("There is a second column of times, «%s». Does it give the limits for a class of communes?", title)
 	}
 
-	// The ordinary times are expected in the first column that speaks of the time. They are in a later one if the guess
-	// took its shorter times for those after a reduction, or if the officer chose it. first is -1 if no cell speaks of
-	// the time, as may be so in a heading that the officer has marked.
+	// Ask if the default limits do not come from the first column whose heading mentions time. The user may have chosen
+	// a later column, or the importer may have preferred one with shorter limits. If the user marked the heading row by
+	// hand, it may not mention time at all.
 	first := slices.IndexFunc(heading.Cells, timeHeading().MatchString)
 	if first >= 0 && first < slices.Index(heading.columns.Cells, MeansTime) {
 		taken := shorten(heading.columnTitle(ordinary), 120)
@@ -138,8 +154,11 @@ func (c *checker) checkTitle() {
 	}
 }
 
-// rivalTitle returns a row between a title without a number and the first step that could as well be the title, or nil.
-// That is a note, or a phase that no other phase follows.
+// rivalTitle returns another row that could just as well be the procedure's title, or nil if there is none. The caller
+// then asks the user to choose. A title with a number is considered certain, and has no rival.
+//
+// The candidates are the notes between the title and the first step. A subheading (KindPhase) in that position is a
+// candidate too, unless later subheadings show that the table really is divided into phases.
 func (c *checker) rivalTitle() *entry {
 	if !c.hasTitle() || c.title.number != "" {
 		return nil
@@ -156,24 +175,28 @@ func (c *checker) rivalTitle() *entry {
 	return nil
 }
 
-// isDetailOf reports whether a line only gives a detail of the procedure with the given title, such as its code or its
-// field. A line with a colon does, unless it has words besides a code and there is reason to take them for the name.
+// isDetailOf reports whether a row below a procedure's title only gives a detail, such as "Code: 1.000080". Such a row
+// cannot be the real title.
+//
+// Any row with a colon counts as a detail, unless it may give the procedure's name. That is so if the row is labelled
+// "Name of procedure:", or if the title is only a serial number such as "Process no. 11".
 func (e *entry) isDetailOf(title *entry) bool {
 	mayGiveName := plainTitle(e.duty) != "" && (e.isLabelledName() || title.isSerial())
 	return strings.Contains(e.duty, ":") && !mayGiveName
 }
 
-// checkCutRows asks about each row that seems to be the rest of the step above it, as a page of a PDF leaves it. The
-// sum does not show such a row, because only one half has the time.
+// checkCutRows asks the user about each row that looks like the second half of the step above it. A page break in a PDF
+// can split a row in this way. Comparing the steps with the total time does not reveal the split, because only one half
+// has a time limit.
 func (c *checker) checkCutRows() {
 	_, last := c.stepSpan()
-	var above *entry // the last row so far, apart from those of a page's break
+	var above *entry // the previous row, ignoring repeated headings and page numbers
 	for i, e := range c.rows {
 		if e.Kind == KindHeading || e.isPageFurniture() {
 			continue
 		}
 
-		// checkNote asks about the notes between the steps.
+		// Skip the notes between steps, because checkNote asks about them.
 		mayBeRest := e.Kind == KindStep || (e.Kind == KindNote && i > last)
 		if mayBeRest && above != nil && above.isWork() && goesOnWith(e, above) {
 			text := i18n.T("«%s» seems to be the rest of the row above. Is it a row of its own?", e.excerpt())
@@ -183,14 +206,16 @@ func (c *checker) checkCutRows() {
 	}
 }
 
-// goesOnWith reports whether a row reads like the second half of a step.
+// goesOnWith reports whether the row e looks like the second half of a step that a page break has split. Such a row has
+// no number and starts in lower case, and at most one of the two halves has a time limit.
 func goesOnWith(e, step *entry) bool {
 	initial, _ := utf8.DecodeRuneInString(e.duty)
 	lacksTime := e.time() == "" || step.time() == ""
 	return e.number == "" && unicode.IsLower(initial) && lacksTime
 }
 
-// checkRows checks the steps and the waits, and the notes between them.
+// checkRows records the questions for the user about individual rows of the table: the steps, the waiting periods, and
+// the notes between steps.
 func (c *checker) checkRows() {
 	first, last := c.stepSpan()
 	for i, e := range c.rows {
@@ -208,30 +233,34 @@ func (c *checker) checkRows() {
 	}
 }
 
-// checkActor asks who does a step, unless the step has a role of its own or the dictionary knows its actor.
+// checkActor asks the user who performs a step, if the importer cannot tell. The step's actor cell (the text that names
+// who acts) may be empty, or may name an office or post that is not recognised. No question is needed if the worksheet
+// sets a role on the step itself.
 func (c *checker) checkActor(step *entry) {
 	actor := c.actorOf(step)
 	switch {
-	case step.namesNobody() && step.Kind == KindStep: // an alternative has the actor of its step
+	case step.namesNobody() && step.Kind == KindStep: // an alternative inherits the actor of its step
 		c.ask(QuestionActor, step, step.duty, i18n.T("The step «%s» does not say who is responsible. Who does it?", step.excerpt()))
 	case step.Owner == "" && actor != nil && (!actor.proposal.isKnown || c.isUnnamedOutsider(step)):
 		c.ask(QuestionActor, actor, actor.actor, i18n.T("Which office and which role does «%s» mean?", shorten(actor.actor, 120)))
 
-		// To replace the proposal is an answer too.
+		// If the user has replaced the proposed office or role, count that as an answer.
 		if marked := (role{at: actor.At, owner: actor.Owner}); marked != actor.proposal.role && marked.owner != "" {
 			c.questions[len(c.questions)-1].isAnswered = true
 		}
 	}
 }
 
-// isUnnamedOutsider reports whether a step of a commune's procedure is done by another agency that has no name, as in
-// "Lãnh đạo Sở" and "Lãnh đạo nhà trường". Without an office, the step would go to the commune's own staff.
+// isUnnamedOutsider reports whether a step of a commune's procedure is performed by an outside agency that the table
+// does not name. An example is "Lãnh đạo Sở" (head of the department), which does not say which department. The user
+// must supply the office, or else the step would be assigned to the commune's own staff.
 func (c *checker) isUnnamedOutsider(step *entry) bool {
 	who := c.markedRole(step)
 	return c.level == commune && c.levelOf(step) == province && who.at == "" && who.owner != desk
 }
 
-// checkStep asks about a step that says nothing, and about its times.
+// checkStep asks the user about a step that has neither a description nor a time limit, and about any unclear time
+// limits of the step.
 func (c *checker) checkStep(step *entry) {
 	if step.duty == "" && step.time() == "" {
 		c.ask(QuestionRow, step, step.actor, i18n.T("The row of «%s» has neither a duty nor a time. Is it a step?", step.excerpt()))
@@ -239,7 +268,10 @@ func (c *checker) checkStep(step *entry) {
 	c.checkTimes(step)
 }
 
-// checkTimes asks about each time of a row that the procedure uses, if it is not just one limit.
+// checkTimes asks the user about a row's time limit if it is ambiguous, as in "3-5 days", or has extra words, as in "3
+// days after the inspection". It checks each time column that the procedure uses; c.balances has one element for each.
+//
+// If the row states the procedure's total time, [checker.checkTotalQualifiers] checks its extra words instead.
 func (c *checker) checkTimes(e *entry) {
 	for _, used := range c.balances {
 		if cell := e.times[used.class]; e.limits[used.class].isUnclear {
@@ -250,8 +282,10 @@ func (c *checker) checkTimes(e *entry) {
 	}
 }
 
-// checkNote asks about a note between two steps, which the procedure would drop. A single text under a wait or another
-// note only goes on with that.
+// checkNote asks the user about a note between two steps. Notes are not imported, so a step that was mistaken for a
+// note would be lost. The above parameter is the preceding row.
+//
+// No question is needed for a page number, or for a single cell of text that continues a preceding wait or note.
 func (c *checker) checkNote(note, above *entry) {
 	continues := (above.Kind == KindWait || above.Kind == KindNote) && len(note.filled()) == 1 && !above.isPageFurniture()
 	if !continues && !note.isPageFurniture() {
@@ -259,10 +293,13 @@ func (c *checker) checkNote(note, above *entry) {
 	}
 }
 
-// checkWait asks about a wait that is neither a posting nor ends when the applicant comes to the desk. A wait pauses
-// the total, so one that is really an office's work would hide that office's delay. It also asks about its times.
+// checkWait asks the user about a waiting period that looks unusual. A wait pauses the procedure's total time limit. If
+// an office's work were mistaken for a wait, that office's delay would be hidden.
+//
+// A wait of fixed length is unusual unless it is for displaying a public notice. A wait for the applicant is unusual
+// unless the next step is at the front desk. The below parameter holds the rows after the wait.
 func (c *checker) checkWait(wait *entry, below []*entry) {
-	if wait.Owner == forDate { // the applicant has no limit, so that time is not used
+	if wait.Owner == forDate { // a wait for the applicant has no limit, so its time cells are not used
 		c.checkTimes(wait)
 	}
 
@@ -277,12 +314,16 @@ func (c *checker) checkWait(wait *entry, below []*entry) {
 	}
 }
 
-// checkTotal asks about the first class in which the total is missing, or differs from the sum of the steps.
+// checkTotal asks the user about the procedure's total time limit if the total is missing or differs from the sum of
+// the steps.
+//
+// A table can have several time columns, for different classes of districts, and c.balances holds the total and the sum
+// for each. Only the first column with such a problem is reported.
 func (c *checker) checkTotal() {
 	wrong := slices.IndexFunc(c.balances, func(b balance) bool { return !b.isRight() })
 	if wrong < 0 {
-		// A total that adds up may still come from an unclear cell, or be in another kind of day: the sums count each
-		// day as 8 hours.
+		// The total adds up, but its cell may still be ambiguous. It may also use the wrong kind of day, because the
+		// sums count both calendar days and working days as 8 hours.
 		c.checkTimes(c.totalRow)
 		c.checkKindOfDay()
 		return
@@ -304,8 +345,11 @@ func (c *checker) checkTotal() {
 	c.askAlone(QuestionSum, c.totalRow, text)
 }
 
-// checkKindOfDay asks about a total of plain days in a column of working time. Unlike a step, the total does not take
-// the heading's unit: it is often the law's limit in calendar days, which working days would lengthen.
+// checkKindOfDay asks the user whether a total time limit means calendar days or working days. The question arises if
+// the total says only "ngày" (days) but its column heading says working time.
+//
+// A step inherits the heading's unit, but the total does not. The total is often a legal limit in calendar days, and
+// reading it as working days would lengthen it.
 func (c *checker) checkKindOfDay() {
 	for _, b := range c.balances {
 		isInColumn := c.totalRow.times[b.class] != ""
@@ -318,8 +362,11 @@ func (c *checker) checkKindOfDay() {
 	}
 }
 
-// checkDecision asks about the deciding step, unless it is the proposed one and that is beyond doubt. Even then it asks
-// if the hand-over seems to come first.
+// checkDecision asks the user to confirm which step signs the final result. It asks if the importer is unsure of its
+// guess, or if the worksheet marks a different step.
+//
+// Otherwise it checks the order of the steps. It asks if an earlier step seems to hand the result to the applicant
+// before it is signed.
 func (c *checker) checkDecision() {
 	marked := c.decidingStep()
 	words := actorKey(marked.actor) + " " + i18n.Fold(marked.duty)
@@ -336,7 +383,8 @@ func (c *checker) checkDecision() {
 	}
 }
 
-// checkEarlyResults asks about each intermediate result that the desk issues before anybody has signed or decided.
+// checkEarlyResults asks the user about each step in which the front desk issues a document to the applicant before any
+// signing or deciding step. Such a document would leave the office unsigned.
 func (c *checker) checkEarlyResults() {
 	for _, s := range c.states {
 		if s.rank() == procedure.RankSigner || s.row().Decides {
@@ -350,12 +398,13 @@ func (c *checker) checkEarlyResults() {
 	}
 }
 
-// questions joins the doubts that have the same code and words.
+// questions builds a report's list of questions for the user. It merges questions about different rows if they have the
+// same code and words, so that the user is asked only once.
 type questions struct {
 	list []Question
-	// positions has the index in list for a code and its words.
+	// positions maps a question's code and words to its index in list.
 	positions map[[2]string]int
-	// hasRow is set for an index in list and one of its Rows.
+	// hasRow is the set of (index in list, row index) pairs that were already added.
 	hasRow map[[2]int]bool
 }
 
@@ -363,7 +412,11 @@ func newQuestions() *questions {
 	return &questions{list: []Question{}, positions: map[[2]string]int{}, hasRow: map[[2]int]bool{}}
 }
 
-// add adds a doubt about the procedure with the given index. Procedures come in the order of their indexes.
+// add adds a question about one row to the list. If the list already has a question with the same code and words, add
+// appends the row to that question instead.
+//
+// The procedure parameter is the index of the row's procedure in Report.Procedures. It must not decrease from one call
+// to the next.
 func (q *questions) add(found question, procedure int, lang i18n.Lang) {
 	key := [2]string{found.code, found.words}
 	position, isAsked := q.positions[key]
@@ -383,7 +436,7 @@ func (q *questions) add(found question, procedure int, lang i18n.Lang) {
 	}
 }
 
-// sorted returns the questions with their lines, in the order of their first lines.
+// sorted fills in each question's Lines from the worksheet, and returns the questions sorted by line number.
 func (q *questions) sorted(sheet *Worksheet) []Question {
 	for i := range q.list {
 		question := &q.list[i]

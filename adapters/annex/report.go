@@ -13,166 +13,177 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Report says what became of an annex, a worksheet or a catalogue sheet.
+// Report is the result of an import. It lists the procedures that were built, the questions that the user must answer,
+// and the parts of the file that could not be used.
+//
+// The imported file is either an annex (tables of steps), a worksheet (an annex with the user's corrections) or a
+// catalogue sheet (a list of procedures without steps).
 type Report struct {
-	// Decision is that of the options or of the annex, or "" if neither names one.
+	// Decision identifies the official decision that published the procedures. It comes from Options.Decision or else
+	// from the annex, and may be "". It is not set for a catalogue sheet.
 	Decision string `json:"decision"`
-	// WorksheetFile is the path of the worksheet, once [Report.Save] has run.
+	// WorksheetFile is the path of the worksheet. Save sets it.
 	WorksheetFile string `json:"worksheet"`
-	// Procedures are the tables that compile, including those that are withheld.
+	// Procedures lists the procedures that compile, including those that are withheld because of an open question.
 	Procedures []Procedure `json:"procedures"`
-	// Actors lists each wording of who acts once.
+	// Actors lists each distinct text that names who performs a step.
 	Actors []Actor `json:"actors"`
-	// Questions are the open questions.
+	// Questions lists the questions that the user has not answered yet.
 	Questions []Question `json:"questions"`
 	// LeftOut lists the parts of the file that did not become procedures.
 	LeftOut []LeftOut `json:"left_out"`
-	// IgnoredColumns has the headings of the columns of a catalogue sheet that were not read.
+	// IgnoredColumns lists the headings of the columns in a catalogue sheet that were not imported.
 	IgnoredColumns []string `json:"ignored_columns,omitempty"`
 
-	// Worksheet is complete, and shows the open doubts in its rows. It is nil for a catalogue sheet.
+	// Worksheet holds the imported rows, with their guessed meanings and open questions. It is nil for a catalogue
+	// sheet.
 	Worksheet *Worksheet `json:"-"`
-	// Readings has one entry for each of Worksheet.Rows.
+	// Readings[i] describes how Worksheet.Rows[i] was interpreted.
 	Readings []Reading `json:"-"`
-	// Answered are the questions that the officer has closed, although their causes remain.
+	// Answered lists the questions that would still be open if the user had not answered them.
 	Answered []Question `json:"-"`
 
-	content []byte   // the worksheet that was read; nil for an annex
-	flags   []string // the flags that must be repeated when the worksheet is imported
+	content []byte   // the imported file if it was a worksheet, and otherwise nil
+	flags   []string // the command-line flags that the user must repeat when importing the worksheet
 }
 
-// Procedure is a table that became a procedure which compiles.
+// Procedure describes one procedure that the import has built and checked.
 type Procedure struct {
-	// Line is that of its own title.
+	// Line is the line number of the procedure's title in the imported file.
 	Line int `json:"line"`
-	// Title begins with the titles of which it is a case.
+	// Title is the full title. For a variant of a procedure, it begins with the titles above the variant.
 	Title string `json:"title"`
-	// Name is the name of the procedure.
+	// Name is the procedure's identifier, such as "cap-lai-giay-phep-1-000001".
 	Name string `json:"name"`
-	// Level is "commune" or "province".
+	// Level is the level of government that runs the procedure: "commune" or "province".
 	Level string `json:"level"`
-	// File is the path to which [Report.Save] wrote Text, or nil.
+	// File is the path to which Save wrote Text, or nil.
 	File *string `json:"file"`
-	// Total is the published total as a limit, such as "10 ngày làm việc", or nil if there is none.
+	// Total is the stated total time limit, such as "10 ngày làm việc" (10 working days), or nil if none is stated.
 	Total *string `json:"total"`
-	// TotalIn has the published totals for classes of districts.
+	// TotalIn maps a class of districts, such as "remote", to its own total time limit.
 	TotalIn map[string]string `json:"total_in"`
-	// Steps are its steps and waits, in order.
+	// Steps lists the steps and waiting periods, in order.
 	Steps []Step `json:"steps"`
 
-	// Amends is the published version on which it builds, or 0 for a new procedure.
+	// Amends is the number of the published version that the import amends, or 0 for a new procedure.
 	Amends int `json:"amends,omitempty"`
-	// IsUnchanged reports that the table changes nothing in that version.
+	// IsUnchanged reports that the published version needs no change.
 	IsUnchanged bool `json:"unchanged,omitempty"`
-	// Lost names what was written by hand in that version and is not in the new one, the waits that are removed, and a
-	// later decision that the annex undoes.
+	// Lost warns about things in the published version that the new version drops, such as manual edits and waiting
+	// periods. Importing an older decision also drops the changes that a later decision made.
 	Lost []string `json:"lost,omitempty"`
-	// Note says what a row of a catalogue sheet states in vain, or is "".
+	// Note warns that the time limit in a row of a list of procedures was ignored, because the procedure keeps its
+	// published limit. It is "" in all other cases.
 	Note string `json:"note,omitempty"`
 
-	// Text is the procedure's file. For an unchanged procedure it is the published file if that belongs to the same
-	// decision, and otherwise nil.
+	// Text is the procedure's YAML file. For an unchanged procedure, it is nil unless the published version cites the
+	// legal decision that is being imported. Text then holds the published file, so that the caller can finish an
+	// earlier import that was interrupted.
 	Text []byte `json:"-"`
-	// IsWithheld means that Text is only a proposal, which must be neither written nor published, because a doubt about
-	// it is open.
+	// IsWithheld reports that the user has yet to answer a [Question] about the procedure. Text must then be neither
+	// saved nor published.
 	IsWithheld bool `json:"-"`
-	// Rows has the indexes in Worksheet.Rows of its title and of its own rows.
+	// Rows lists the procedure's title row and its other rows, as indexes into Worksheet.Rows.
 	Rows []int `json:"-"`
-	// Sums begins with the ordinary times, and goes on with each class that has its own.
+	// Sums compares the steps with the total: first for the default time limits, then for each class of districts that
+	// has its own limits.
 	Sums []Sum `json:"-"`
-	// Offices are the other offices that it declares.
+	// Offices lists the other offices that perform steps of the procedure.
 	Offices []Office `json:"-"`
 }
 
-// Step is a step or a wait of a procedure. A step and its alternatives are one Step.
+// Step describes one step or waiting period of an imported procedure. If a table gives alternative rows for a step,
+// those rows form a single Step.
 type Step struct {
-	// Line is that of its row.
+	// Line is the line number of the step in the imported file.
 	Line int `json:"line"`
-	// Name is its name in the procedure's file.
+	// Name is the step's name in the procedure file.
 	Name string `json:"name"`
-	// Time is as printed. Of alternatives, it is the longest.
+	// Time is the time limit as the table prints it. If there are alternative rows, it is the longest of their limits.
 	Time string `json:"time"`
-	// Written says who acts, in the words of the annex.
+	// Written is the table's own text for who performs the step.
 	Written string `json:"written,omitempty"`
-	// Owner is the role that acts.
+	// Owner is the role that performs the step.
 	Owner string `json:"owner,omitempty"`
-	// At is the other office that does the step, or "".
+	// At is the office that performs the step, or "" for the office that runs the procedure.
 	At string `json:"at,omitempty"`
-	// WaitsFor is "applicant" or "date" in a wait.
+	// WaitsFor is "applicant" or "date" for a waiting period, and otherwise "".
 	WaitsFor string `json:"waits_for,omitempty"`
-	// Within is the value of that key in the file, or "".
+	// Within is the time limit as the procedure file states it, or "".
 	Within string `json:"within,omitempty"`
-	// Decides marks the one step before which no result leaves.
+	// Decides marks the step that signs the final result. No result can be handed over before this step.
 	Decides bool `json:"decides,omitempty"`
-	// Issues is the name of its intermediate result, or "".
+	// Issues is the name of the intermediate document that the step gives to the applicant, or "".
 	Issues string `json:"issues,omitempty"`
-	// Row is the index of its row in Worksheet.Rows.
+	// Row is the index of the step's row in Worksheet.Rows.
 	Row int `json:"-"`
 }
 
-// Sum compares the steps of a procedure with its total.
+// Sum compares the sum of a procedure's step time limits with the total that its table states.
 type Sum struct {
-	// Class is the class of districts, or "" for the ordinary times.
+	// Class is the class of districts, such as "remote", whose limits are compared. It is "" for the default limits.
 	Class string
-	// Steps is the sum of the steps, such as "20 ngày", or "" if they have no times.
+	// Steps is the sum, such as "20 ngày" (20 days), or "" if no step has a time limit.
 	Steps string
-	// Total is the published total, or "".
+	// Total is the stated total, or "" if there is none.
 	Total string
-	// IsRight reports that the two are equal.
+	// IsRight reports that a total is stated and equals the sum.
 	IsRight bool
 }
 
-// Office is another office at which steps are done.
+// Office is an outside office, such as the tax office, that performs some steps of a procedure.
 type Office struct {
-	// Name is the name that a district binds.
+	// Name is the office's role name in the procedure file. Each district chooses who fills that role.
 	Name string
-	// Title is what pages call the office.
+	// Title is the name that is shown to users.
 	Title string
 }
 
-// Actor is a wording of who acts, with the marks of its row.
+// Actor maps a text that names who performs a step, such as "Chủ tịch UBND xã" (chair of the commune), to an office and
+// a role. The mapping applies to all steps that use the text.
 type Actor struct {
-	// Written is the wording.
+	// Written is the text as the table prints it.
 	Written string `json:"written"`
-	// At is its office, or "" for each procedure's own.
+	// At is the office, or "" for the office that runs the procedure.
 	At string `json:"at"`
-	// Owner is its role in that office.
+	// Owner is the role within the office.
 	Owner string `json:"owner"`
-	// Row is the index of its row in Worksheet.Rows.
+	// Row is the index in Worksheet.Rows of the row that holds the mapping.
 	Row int `json:"-"`
 }
 
-// Reading says how a row of the worksheet is understood.
+// Reading describes how the importer interpreted one row of a [Worksheet]. The web editor shows it to the user.
 type Reading struct {
-	// Number is the row's number, such as "3.1", without "Bước".
+	// Number is the row's own numbering, such as "3.1" for "Bước 3.1" (step 3.1).
 	Number string
-	// Duty is what is done in a step, and the text of a title, a phase, a wait or a note.
+	// Duty is the description of a step's work. For other kinds of row, it is the row's text.
 	Duty string
-	// Actor says who acts, as written.
+	// Actor is the table's own text for who performs the step.
 	Actor string
-	// Time is the ordinary time, as printed.
+	// Time is the default time limit, as the table prints it.
 	Time string
-	// TimeIn has the printed times of classes.
+	// TimeIn maps a class of districts, such as "remote", to its printed time limit.
 	TimeIn map[string]string
-	// Heading is the index in Worksheet.Rows of the heading above the row, or -1.
+	// Heading is the index in Worksheet.Rows of the column headings above the row, or -1.
 	Heading int
-	// At is the office of a step as the procedure's file has it, or "" for the procedure's own.
+	// At is the office that performs the step, or "" for the office that runs the procedure.
 	At string
-	// Owner is the role of a step, or what a wait waits for.
+	// Owner is the role that performs the step. For a waiting period, it is "applicant" or "date".
 	Owner string
 }
 
-// LeftOut is a table, or another part of the file, that did not become a procedure.
+// LeftOut describes a table, or another part of the imported file, that could not be turned into a procedure.
 type LeftOut struct {
-	// Line is where it begins.
+	// Line is the line number at which the part begins.
 	Line int `json:"line"`
-	// Title is set for a row of a catalogue sheet.
+	// Title is the title of the row or sheet. It is set only when a catalogue sheet (a list of procedures) is imported.
 	Title string `json:"title,omitempty"`
-	// Why is the reason, for a person.
+	// Why is the reason, in the language of the report.
 	Why string `json:"why"`
 }
 
-// Withheld returns the number of procedures that are withheld.
+// Withheld returns the number of procedures that cannot be saved or published until the user answers a question.
 func (r *Report) Withheld() (count int) {
 	for _, p := range r.Procedures {
 		if p.IsWithheld {
@@ -182,12 +193,13 @@ func (r *Report) Withheld() (count int) {
 	return count
 }
 
-// Save writes each procedure that has a Text and is not withheld into a folder, and the worksheet to a file, by default
-// worksheet.xlsx in that folder. It creates the folders, and sets the paths in the report.
+// Save writes each imported procedure to a YAML file in the folder. It skips procedures that have an open question
+// (IsWithheld) or no Text. It also writes the report's Worksheet, if there is one, to the given path. That path
+// defaults to worksheet.xlsx in the folder. Save creates missing folders, and records the paths in the report.
 //
-// No file is ever overwritten. If a name is taken by other content, Save writes nothing and returns an error. The
-// exception is the very file that was read: if it lies at the worksheet's path, it just stays as it is. If writing
-// fails, what was written so far stays.
+// Save never overwrites a file. If a path already holds different content, Save writes nothing and returns an error.
+// The user may correct the worksheet in place, so the worksheet file that was just imported is skipped without an
+// error. If a write fails, the files that were already written remain.
 func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
 	var files []outputFile
 	if r.Worksheet != nil {
@@ -197,7 +209,8 @@ func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
 			return err
 		}
 
-		// The officer may correct the worksheet and import it where it lies. It would then count as other content.
+		// The user may correct the worksheet in place and import it again. Skip that file, because writeAll would
+		// reject it as different content.
 		isInput := r.content != nil && outputFile{r.WorksheetFile, r.content}.isWritten()
 		if !isInput {
 			files = append(files, outputFile{r.WorksheetFile, sheet})
@@ -206,7 +219,7 @@ func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
 
 	for i := range r.Procedures {
 		p := &r.Procedures[i]
-		// Text is nil for an unchanged procedure that another decision has published.
+		// Text is nil if the procedure is unchanged and was published by a different decision.
 		if p.Text != nil && !p.IsWithheld {
 			p.File = new(filepath.Join(folder, p.Name+".yaml"))
 			files = append(files, outputFile{*p.File, p.Text})
@@ -215,14 +228,15 @@ func (r *Report) Save(folder, worksheet string, lang i18n.Lang) error {
 	return writeAll(files)
 }
 
-// outputFile is a file that is to be written.
+// outputFile is a file that [Report.Save] is about to write.
 type outputFile struct {
 	path    string
 	content []byte
 }
 
-// writeAll writes the files that do not exist yet, after checking that the others have the right content, as they have
-// when an import is repeated. It stops at the first error, and removes nothing that it has written.
+// writeAll creates the files without overwriting anything. It skips a file that already exists with the same content,
+// so an import can be repeated. If any file exists with different content, writeAll writes nothing and returns an
+// error. If a write fails, the files that were already written remain.
 func writeAll(files []outputFile) error {
 	var missing []outputFile
 	for _, file := range files {
@@ -245,7 +259,7 @@ func writeAll(files []outputFile) error {
 	return nil
 }
 
-// isWritten reports whether the file exists with its content. One that cannot be read does not.
+// isWritten reports whether the file at f.path can be read and contains exactly f.content.
 func (f outputFile) isWritten() bool {
 	existing, err := os.ReadFile(f.path)
 	if err != nil {
@@ -254,7 +268,7 @@ func (f outputFile) isWritten() bool {
 	return bytes.Equal(existing, f.content)
 }
 
-// create writes the file and its folder. It fails if the file exists.
+// create writes the file, creating its folder if necessary. It fails if the file already exists.
 func (f outputFile) create() error {
 	if err := os.MkdirAll(filepath.Dir(f.path), 0o755); err != nil {
 		return err
@@ -268,8 +282,11 @@ func (f outputFile) create() error {
 	return errors.Join(err, file.Close())
 }
 
-// Text returns the report for a terminal, after [Report.Save]. The questions come just before the closing summary, so
-// that they stay in view. It lists at most 100 of them, and 100 parts that are left out.
+// Text formats the report for display in a terminal. Call [Report.Save] first, so that the output can name the saved
+// files.
+//
+// The questions come just before the closing summary, so that they do not scroll out of view. The output lists at most
+// 100 questions, and at most 100 parts of the file that were left out.
 func (r *Report) Text(lang i18n.Lang) string {
 	out := &reportPrinter{lang: lang}
 	for _, p := range r.Procedures {
@@ -305,31 +322,32 @@ func (r *Report) Text(lang i18n.Lang) string {
 	return strings.Join(out.lines, "\n") + "\n"
 }
 
-// reportPrinter collects the lines of [Report.Text].
+// reportPrinter accumulates the translated output lines of [Report.Text].
 type reportPrinter struct {
 	lang  i18n.Lang
 	lines []string
 }
 
-// tr translates a message and adds it as a line.
+// tr translates and formats a message, and appends it as a line.
 func (out *reportPrinter) tr(msg i18n.Msg, args ...any) {
 	out.lines = append(out.lines, i18n.T(msg, args...).In(out.lang))
 }
 
-// paragraph is like say, after an empty line.
+// paragraph appends an empty line and then the translated message.
 func (out *reportPrinter) paragraph(msg i18n.Msg, args ...any) {
 	out.lines = append(out.lines, "")
 	out.tr(msg, args...)
 }
 
-// unlisted ends a list that is too long with the number of items that it omits.
+// unlisted appends the line "and N more" after a list that was truncated to maxListed items. The total parameter is the
+// full length of the list.
 func (out *reportPrinter) unlisted(total int) {
 	if total > maxListed {
 		out.tr("items::and %d more", total-maxListed)
 	}
 }
 
-// procedure adds the lines about one procedure.
+// procedure appends the lines that describe one imported procedure: its status or file name, followed by any warnings.
 func (out *reportPrinter) procedure(p *Procedure) {
 	total := i18n.T("not given")
 	if p.Total != nil {
@@ -339,20 +357,22 @@ func (out *reportPrinter) procedure(p *Procedure) {
 	switch {
 	case p.IsWithheld:
 		out.tr("line %d: %s is held back until its questions are answered", p.Line, p.Name)
-		return // it is only a proposal so far, and the answers may change its details
+		return // omit the details, because the user's answers may still change them
 	case p.IsUnchanged:
 		out.tr("line %d: %s is unchanged", p.Line, p.Name)
-	case p.Amends > 0 && len(p.Steps) == 0: // the steps and the total of the long form are not read
+	// The published procedure is written as a full state machine, not as a list of steps. The importer does not read
+	// the steps or total of such a file.
+	case p.Amends > 0 && len(p.Steps) == 0:
 		out.tr("line %d: %s (its steps and time limits are unchanged)", p.Line, *cmp.Or(p.File, &p.Name))
 	default:
-		// File is nil only if Save has not set it.
+		// File is nil if Save has not been called.
 		out.tr("line %d: %s (steps: %d, total: %s)", p.Line, *cmp.Or(p.File, &p.Name), len(p.Steps), total)
 	}
 
-	if p.Amends > 0 && !p.IsUnchanged { // an unchanged procedure has Amends too, but gets no new version
+	if p.Amends > 0 && !p.IsUnchanged { // an unchanged procedure gets no new version, although Amends is set
 		out.tr("  amends %s, version %d", p.Name, p.Amends)
 	}
-	// A commune's level is the default, so only the exception is pointed out.
+	// Most procedures belong to communes, so mention only the provincial level.
 	if p.Level == province {
 		out.tr("  a province-level procedure")
 	}
@@ -386,13 +406,14 @@ func (out *reportPrinter) question(question Question) {
 	}
 }
 
-// summary adds the counts, and says what to do next.
+// summary appends the closing lines of the report: the number of procedures with each outcome, and instructions for
+// correcting the import.
 func (out *reportPrinter) summary(r *Report) {
 	var written, unchanged int
 	for _, p := range r.Procedures {
 		switch {
-		case p.IsWithheld: // Withheld counts it below
-		case p.IsUnchanged: // it gets no new version, although the folder may have its published file
+		case p.IsWithheld: // counted by r.Withheld below
+		case p.IsUnchanged: // not counted as written, even if Save has copied its published file
 			unchanged++
 		default:
 			written++

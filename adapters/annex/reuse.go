@@ -9,14 +9,20 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file reuses the answers that hold beyond one procedure: the meanings of columns, titles, and actors. Those about
-// the other rows are in reuse_rows.go.
+// This file carries the user's corrections from earlier imports over to a new import, so that the user need not repeat
+// them. An imported procedure stores its corrected worksheet rows in its own file, and those rows are the source.
+//
+// The code here handles corrections that can apply to many procedures: the meanings of columns, titles, and the roles
+// of actors. See reuse_rows.go for corrections to the other rows.
 
-// answers collects the answers that earlier imports gave, by the key of the question.
+// answers holds worksheet rows from earlier imports, including the user's corrections, so that a new import can reuse
+// them. The map key identifies the text that the rows describe, such as a heading. Several procedures can contribute a
+// row for the same key.
 type answers map[string][]Row
 
-// agreed returns the answer to a question, if there is one and all that were given are the same. It is checked if any
-// of them is.
+// agreed returns the user's earlier answer for a key, if there is a single answer. Several earlier imports may each
+// have stored a row for the key, and those rows must agree on the office, role and cells. It returns false if they
+// conflict, or if there are none. The result has IsChecked set if the user checked any of the rows.
 func (a answers) agreed(key string) (answer Row, ok bool) {
 	given := a[key]
 	if len(given) == 0 {
@@ -25,7 +31,7 @@ func (a answers) agreed(key string) (answer Row, ok bool) {
 
 	answer = given[0]
 	for _, other := range given[1:] {
-		// The cells of an actor are only one of its spellings.
+		// Do not compare the cells of actor rows, which may spell the same actor differently.
 		hasSameCells := answer.Kind == KindActor || slices.Equal(trimCells(other.Cells), trimCells(answer.Cells))
 		if other.At != answer.At || other.Owner != answer.Owner || !hasSameCells {
 			return Row{}, false
@@ -35,7 +41,9 @@ func (a answers) agreed(key string) (answer Row, ok bool) {
 	return answer, true
 }
 
-// knownColumns returns the columns rows of some procedures, by the keys of their headings.
+// knownColumns collects the column meanings (step number, description, time limit and so on) that were used when the
+// given procedures were imported. The result maps the key of each heading row to the rows of [KindColumns] that gave
+// its meanings.
 func knownColumns(procedures []*published) answers {
 	known := answers{}
 	for _, p := range procedures {
@@ -50,7 +58,8 @@ func knownColumns(procedures []*published) answers {
 	return known
 }
 
-// reuseHeadings marks the rows that are headings in the catalogue, which the guess may not recognise.
+// reuseHeadings marks a row of the worksheet as a heading row if an earlier import used a heading with the same words.
+// This finds unusual headings that the importer would not recognise by itself.
 func (c Catalogue) reuseHeadings(w *Worksheet) {
 	known := knownColumns(c.imported())
 	if len(known) == 0 {
@@ -64,10 +73,13 @@ func (c Catalogue) reuseHeadings(w *Worksheet) {
 	}
 }
 
-// reuseColumns gives each heading the columns row that the catalogue has under the same heading.
+// reuseColumns replaces the guessed column meanings in the worksheet with the meanings that earlier imports used for
+// the same heading.
 func (c Catalogue) reuseColumns(w *Worksheet) { knownColumns(c.imported()).applyColumns(w) }
 
-// applyColumns sets the columns rows of a worksheet for which the answers agree.
+// applyColumns copies column meanings (step number, description, time limit and so on) from earlier imports into the
+// worksheet. It updates the row of [KindColumns] below each heading, unless the earlier imports lack that heading or
+// disagree about it.
 func (a answers) applyColumns(w *Worksheet) {
 	for i, row := range w.Rows {
 		if answer, ok := a.agreed(row.Key); ok && w.hasColumnsUnder(i) {
@@ -77,22 +89,26 @@ func (a answers) applyColumns(w *Worksheet) {
 	}
 }
 
-// reuseTitles makes a title of a row that is one in the catalogue, with its office and its corrected words, if the
-// procedures that have it agree on those. It does not set IsChecked: that accepts a total or an amendment, and so holds
-// only for one procedure.
+// reuseTitles marks a row of the worksheet as a procedure title if the same row was a title in earlier imports. It also
+// restores the user's corrections to that title: its text, and the office that runs the procedure. If the earlier
+// imports disagree, the row is left alone.
+//
+// It does not restore the user's confirmation of the title (IsChecked). That confirmation applied to one procedure, and
+// this row may be the title of another.
 func (c Catalogue) reuseTitles(w *Worksheet) {
 	known := answers{}
 	examples := map[string]*entry{}
 	for _, p := range c.imported() {
 		for _, title := range p.table.titles() {
-			if title.Key == "" { // the officer has added it: see [Catalogue.restoreTitles]
+			if title.Key == "" { // the user added this title; see [Catalogue.restoreTitles]
 				continue
 			}
 
-			// The number of a title may change from one annex to the next, so only its words have to agree.
+			// Compare only the words, because a title's number may change from one annex to the next.
 			answer := Row{At: title.At, Cells: []string{title.plainText()}}
-			// A key depends on the meanings of the columns. If those were corrected, only the words find the row again.
-			// An empty text is not listed, because it would match each note without words.
+			// Index the title by its words as well as by its Key. The Key is a hash that depends on the meanings of the
+			// columns, so it no longer matches if the user corrected those. Never index by an empty text, which would
+			// match every note without words.
 			for _, key := range []string{title.Key, cmp.Or(title.plainText(), title.Key)} {
 				known[key] = append(known[key], answer)
 				examples[key] = title
@@ -102,7 +118,7 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 
 	for _, row := range w.entries() {
 		key := row.Key
-		// Only a note is looked up by its words, so that a step or a total with the same words keeps its kind.
+		// Look up only notes by their words, so that a step or a total with the same words does not become a title.
 		if known[key] == nil && row.Kind == KindNote {
 			key = row.plainText()
 		}
@@ -114,19 +130,22 @@ func (c Catalogue) reuseTitles(w *Worksheet) {
 		row.Kind = KindTitle
 		row.At = answer.At
 
-		// Only the key shows that the annex prints the same times as before. A row that was found by its words alone
-		// keeps its cells, which may have a new total.
+		// Only a matching key proves that the annex prints the same times as before. A row that matched by its words
+		// alone keeps its own cells, because they may state a new total.
 		isUnchanged := key == row.Key
-		// The example's cells have the officer's corrections. They are not copied if only the spelling differs: the
-		// example may be of another procedure, and its number would replace this row's.
+		// Copy the earlier row's cells, which contain the user's corrections. Skip this if the rows have the same words
+		// and times anyway, because the earlier row may belong to another procedure and have a different number.
 		if example := examples[key]; isUnchanged && !row.readsLike(example) {
 			row.Cells = example.cellsUnder(row.heading)
 		}
 	}
 }
 
-// reuseActors gives each actor that names a body the office and the role that the catalogue has for it. Words such as
-// "lãnh đạo" mean somebody else in each procedure, and are left to [Catalogue.reuseRows].
+// reuseActors restores the office and role that earlier imports assigned to each actor in the worksheet. An actor is a
+// text that names who performs a step.
+//
+// Only actors that name a specific office or division are restored here. A generic actor such as "lãnh đạo" (the
+// leader) means a different person in each procedure, and is handled by [Catalogue.reuseRows].
 func (c Catalogue) reuseActors(w *Worksheet) {
 	known := answers{}
 	for _, p := range c.imported() {
@@ -142,15 +161,19 @@ func (c Catalogue) reuseActors(w *Worksheet) {
 	}
 }
 
-// takeRole gives an actor row the answer of another.
+// takeRole copies the office, the role and IsChecked from a row of an earlier import.
 func (r *Row) takeRole(answer Row) {
 	r.At = answer.At
 	r.Owner = answer.Owner
 	r.IsChecked = answer.IsChecked
 }
 
-// reuseOwnColumns gives the headings of an annex the columns rows of the procedures that it amends. Those may agree
-// where the whole catalogue does not.
+// reuseOwnColumns restores what each column means, such as the task or the time limit, from the last import of the same
+// procedures.
+//
+// Column meanings are reused only if the earlier imports agree about them. [Catalogue.reuseColumns] consults all
+// published procedures, and so may find a conflict. reuseOwnColumns consults only the procedures that the given tables
+// amend.
 func reuseOwnColumns(w *Worksheet, tables []*table) {
 	var amended []*published
 	for _, t := range filter(tables, (*table).amendsImport) {
@@ -159,10 +182,14 @@ func reuseOwnColumns(w *Worksheet, tables []*table) {
 	knownColumns(amended).applyColumns(w)
 }
 
-// reuseOwnActors gives the steps of each table the roles that their actors have in the procedure that it amends.
+// reuseOwnActors restores the office and role that each actor had when the tables' procedures were last imported. An
+// actor is a text that names who performs a step.
+//
+// All tables in a worksheet share one row for each actor. If the earlier role is the same for every table that uses the
+// actor, that shared row is updated. Otherwise the earlier role is set on the individual steps.
 func reuseOwnActors(tables []*table) {
 	known := answers{}
-	isUnanswered := map[string]bool{} // by actorKey: some table uses the actor, but has no former row for it
+	isUnanswered := map[string]bool{} // keyed by actorKey; true if a table uses the actor but has no earlier row for it
 	for _, t := range tables {
 		for _, step := range filter(t.rows, (*entry).isWork) {
 			key := actorKey(step.actor)
@@ -179,14 +206,12 @@ func reuseOwnActors(tables []*table) {
 			key := actorKey(step.actor)
 			actor := t.actors[key]
 			former := t.formerActor(key)
-			// actor is nil if the step names nobody, or if its actor has no row yet, as may be so in a restored step.
-			// former is nil if the table amends no imported procedure, or the actor is new in it.
+			// actor is nil if the step names nobody, or if the actor has no row yet, which can happen for a restored
+			// step. former is nil if the table amends no imported procedure, or if the actor is new to that procedure.
 			if actor == nil || former == nil {
 				continue
 			}
 
-			// One actor row serves all tables. If the answer does not hold for them all, it becomes an exception of the
-			// step.
 			if answer, ok := known.agreed(key); ok && !isUnanswered[key] {
 				actor.takeRole(answer)
 			} else {
@@ -196,7 +221,8 @@ func reuseOwnActors(tables []*table) {
 	}
 }
 
-// formerActor returns the actor row with a key in the procedure that the table amends, or nil.
+// formerActor returns the row that gave an actor (a text naming who performs a step) its role in the previous import of
+// the table's procedure. The key comes from [actorKey]. The result is nil if there was no such import or row.
 func (t *table) formerActor(key string) *entry {
 	if !t.amendsImport() {
 		return nil
@@ -204,59 +230,74 @@ func (t *table) formerActor(key string) *entry {
 	return t.amends.table.actors[key]
 }
 
-// except gives a step the role that its actor had in a former row, if the present row says something else. The step's
-// own exceptions stay. home is the own office of the amended procedure.
+// except makes one step keep the office and role that it had in the previous import, as an exception to what other
+// steps get.
+//
+// A step without its own office and role takes them from a row of KindActor, which all tables in the worksheet share.
+// The actor parameter is that row now, and the former parameter is that row in the previous import. If the two differ,
+// or the user had confirmed only the former row, except sets the earlier values on the step itself. It keeps any values
+// that the step already has. The home parameter is the office that runs the procedure.
 func (r *Row) except(actor, former *Row, home string) {
 	losesCheck := former.IsChecked && !actor.IsChecked
 	if former.At == actor.At && former.Owner == actor.Owner && !losesCheck {
 		return
 	}
 
-	// A step with an owner of its own raises no doubt about its actor.
+	// Setting Owner on the step also stops checkActor from asking about the actor again.
 	r.Owner = cmp.Or(r.Owner, former.Owner)
 	if former.At != actor.At {
-		r.At = cmp.Or(r.At, former.At, home) // an empty cell would stand for the actor's office
+		r.At = cmp.Or(r.At, former.At, home) // fall back on home, because an empty At would inherit the actor's office
 	}
 }
 
-// plainText returns the duty and the actor of a row without their number, case, accents and punctuation, or "" if it
-// has neither.
+// plainText returns the row's description and performer in a normalised form for comparing rows. It drops the row's
+// number, letter case, accents and punctuation. The result is "" if the row has neither a description nor a performer.
 func (e *entry) plainText() string {
 	duty := i18n.Fold(unnumbered(e.duty))
 	return strings.TrimSpace(duty + " " + actorKey(e.actor))
 }
 
-// readsLike reports whether the cells of two rows have the same words and times.
+// readsLike reports whether two rows have the same words and the same time limits. Differences in the numbering, letter
+// case, accents and punctuation of the words are ignored.
 func (e *entry) readsLike(other *entry) bool {
 	return maps.EqualFunc(e.times, other.times, strings.EqualFold) && e.plainText() == other.plainText()
 }
 
-// isSameAs reports whether a row is unchanged since a former annex. The keys tell that even if the officer has
-// corrected the cells. The cells tell it for a row without a key, and if the officer has corrected the meanings of the
-// columns, on which the key depends.
+// isSameAs reports whether the row is unchanged since an earlier import. The former parameter is the row that the
+// earlier import stored.
+//
+// Two rows match if they have the same Key. The Key is a hash of the original text, so it survives the user's
+// corrections. They also match if their words and time limits agree. This second test covers rows without a Key, and
+// keys that differ because the user corrected the column meanings.
 func (e *entry) isSameAs(former *entry) bool {
 	hasSameKey := e.Key != "" && e.Key == former.Key
 	return hasSameKey || e.readsLike(former)
 }
 
-// takeCorrections gives an unchanged row the cells of the former one, if the two differ in their times or in the
-// spelling of their words. Otherwise the row keeps its own, whose number may be another.
+// takeCorrections restores the corrections that the user made to this row in an earlier import. The former parameter is
+// the row that the earlier import stored, and [entry.isSameAs] must be true for it.
+//
+// The cells are copied only if the text or the time limits differ. Otherwise the row keeps its own cells, because it
+// may have been renumbered.
 func (e *entry) takeCorrections(former *entry) {
-	// Neither a key nor readsLike sees accents, which are what an officer corrects most often.
+	// Compare the exact text too. Key and readsLike ignore accents, which are what users correct most often.
 	isSpelledAlike := unnumbered(e.duty) == unnumbered(former.duty) && e.actor == former.actor
 	if !isSpelledAlike || !e.readsLike(former) {
 		e.Cells = former.cellsUnder(e.heading)
 	}
 }
 
-// cellsUnder returns the cells of a row, moved to the columns that have their meanings under another heading, which may
-// be nil.
+// cellsUnder returns a copy of the row's cells, rearranged to fit the columns of another table. The heading parameter
+// is that table's header row. The method is used to copy a row from an earlier import, whose columns may have been in
+// another order. A cell is dropped if the other table has no column with the same meaning.
+//
+// The cells are not rearranged if the heading is nil, or if the row is a paragraph of text without columns.
 func (e *entry) cellsUnder(heading *entry) []string {
 	if e.isParagraph() || heading == nil {
 		return slices.Clone(e.Cells)
 	}
 
-	free := slices.Clone(heading.columns.Cells) // a column loses its meaning here once it is filled
+	free := slices.Clone(heading.columns.Cells) // the meanings of the columns that are not filled yet
 	cells := make([]string, len(free))
 	for i, meaning := range e.heading.columns.Cells {
 		if column := slices.Index(free, meaning); meaning != "" && column >= 0 {

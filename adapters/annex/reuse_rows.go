@@ -4,12 +4,14 @@ import (
 	"slices"
 )
 
-// This file reuses the answers that hold only within the amended procedure, because equal words mean different things
-// elsewhere.
+// This file carries the user's corrections to individual rows over from the previous import of the same procedure.
+// These corrections are never applied to other procedures, where the same words may mean something else.
 
-// reuseRows gives each table of a worksheet the answers of the procedure that it amends, if that has kept its rows.
+// reuseRows applies the user's corrections from earlier imports to the worksheet. It matches each table with the
+// published procedure that the table amends, and copies the corrections that are stored in that procedure's file. Rows
+// may be inserted or removed. The level parameter is [Options.Level].
 func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
-	if len(c.imported()) == 0 { // no procedure has kept its rows, so there are no answers
+	if len(c.imported()) == 0 { // no published procedure has stored rows to reuse
 		return
 	}
 
@@ -19,23 +21,24 @@ func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 		return tables
 	}
 
-	// Each of these may change how the worksheet is read, so the next one needs a new structure.
+	// Each of these calls may change how the worksheet divides into tables, so compute the tables again for each call.
 	reuseOwnColumns(sheet, matchedTables())
 	c.restoreTitles(sheet, matchedTables())
 	dropFalseTitles(matchedTables())
 
 	tables := matchedTables()
 	changes := rowChanges{before: map[int][]Row{}, isRemoved: map[int]bool{}}
-	isOpen := map[*entry]bool{} // the parent titles whose check lapses for some case
+	isOpen := map[*entry]bool{} // the parent titles that the user must check again
 	for _, t := range tables {
 		keepsSum := false
-		// Pairing compares each row with each former one, which would be too much work for a table that is too long.
+		// Skip a table that is too long, because each of its rows would be compared with each earlier row.
 		if t.amendsImport() && !t.isTooLong() {
 			keepsSum = newContinuation(t).reuse(changes)
 		}
 
-		// A parent title may state the total of all its cases. So it is checked only if each of them has unchanged
-		// steps, and had it checked in the procedure that it amends.
+		// A parent title stands above a group of tables, and may state the total time for all of them. Keep the user's
+		// confirmation of that title (IsChecked) only if every table in the group has unchanged steps, and had the
+		// title confirmed in its previous import.
 		for _, parent := range t.parents {
 			isOpen[parent] = isOpen[parent] || !keepsSum || !t.hadChecked(parent)
 			parent.IsChecked = !isOpen[parent]
@@ -43,22 +46,25 @@ func (c Catalogue) reuseRows(sheet *Worksheet, level string) {
 	}
 	sheet.Rows = changes.apply(sheet.Rows)
 
-	// The actors come last, because a row may only now have become a step, or have been restored. Its actor may have no
-	// row yet to take the former answer.
+	// Handle the actors last. The code above may have restored a step or turned a row into a step, and that step's
+	// actor may not have a row yet.
 	sheet.addActors(sheet.entries())
 	reuseOwnActors(matchedTables())
 }
 
-// amendsImport reports whether the table amends a procedure that has kept its rows.
+// amendsImport reports whether the table amends a published procedure whose file stores the worksheet rows of an
+// earlier import.
 func (t *table) amendsImport() bool { return t.amends != nil && t.amends.table != nil }
 
-// hadChecked reports whether a parent title is checked in the procedure that the table amends.
+// hadChecked reports whether the user marked a parent title as checked in the previous import of the table's procedure.
+// A parent title is the title above a group of related tables. [table.amendsImport] must be true.
 func (t *table) hadChecked(parent *entry) bool {
 	return slices.ContainsFunc(t.amends.table.parents, func(p *entry) bool { return p.IsChecked && parent.isSameAs(p) })
 }
 
-// restoreTitles gives a table without a title the one that the officer added to the same steps. Nothing else could
-// tell which procedure it amends.
+// restoreTitles inserts a title into the worksheet for each table that lacks one, if the user added a title for the
+// same steps in an earlier import. Without the title, the importer could not tell which procedure the table amends.
+// Nothing is inserted if several published procedures match.
 func (c Catalogue) restoreTitles(w *Worksheet, tables []*table) {
 	changes := rowChanges{before: map[int][]Row{}}
 	for _, t := range tables {
@@ -78,9 +84,11 @@ func (c Catalogue) restoreTitles(w *Worksheet, tables []*table) {
 	w.Rows = changes.apply(w.Rows)
 }
 
-// dropFalseTitles joins the tables that the guess has split at a row to which the officer had given another kind.
+// dropFalseTitles rejoins a table that the importer has wrongly split in two, by mistaking one of its rows for a title.
+// If the previous import had the same row inside the table above, the row is not a title. It gets back the kind that it
+// had then, such as a note.
 func dropFalseTitles(tables []*table) {
-	var above *table // the nearest table above that stays one
+	var above *table // the nearest preceding table whose title is real
 	for _, t := range tables {
 		if above == nil || !above.amendsImport() || t.amendsImport() {
 			above = t
@@ -96,20 +104,21 @@ func dropFalseTitles(tables []*table) {
 	}
 }
 
-// rowChanges are rows to insert and to remove, by their index in the worksheet. They are applied together, because the
-// entries of a structure point into the worksheet's rows.
+// rowChanges is a batch of row insertions and removals for a worksheet, keyed by row index. The changes are applied
+// together at the end, because parsed tables hold indexes and pointers into Worksheet.Rows that each change would
+// invalidate.
 type rowChanges struct {
-	before    map[int][]Row // the index after the last row stands for the end
+	before    map[int][]Row // the rows to insert before each index; the index len(Rows) appends
 	isRemoved map[int]bool
 }
 
-// insert adds a row with the given cells before an index.
+// insert schedules a copy of the row, with its cells replaced, for insertion before the given index.
 func (c rowChanges) insert(index int, row Row, cells []string) {
 	row.Cells = cells
 	c.before[index] = append(c.before[index], row)
 }
 
-// apply returns the rows with the changes.
+// apply returns a new slice of the rows with the scheduled insertions and removals applied.
 func (c rowChanges) apply(rows []Row) (changed []Row) {
 	for i, row := range rows {
 		changed = append(changed, c.before[i]...)

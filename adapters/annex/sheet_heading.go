@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// The columns of a catalogue sheet, which may stand in any order.
+// The kinds of column that the importer recognises in a list of procedures. The values are not positions: a file may
+// have these columns in any order.
 const (
 	codeColumn = iota
 	titleColumn
@@ -21,7 +22,8 @@ const (
 	levelColumn
 )
 
-// headingStarts has the ways in which the heading of each column can begin, in the form that [words] returns.
+// headingStarts lists, for each kind of column in a list of procedures, the Vietnamese and English phrases that can
+// begin its heading. The phrases are in lower case without diacritics, as [words] returns them.
 var headingStarts = [][]string{
 	codeColumn:      {"ma tthc", "ma thu tuc", "ma so", "ma ho so", "so ho so", "code", "national code"},
 	titleColumn:     {"ten thu tuc", "ten tthc", "title"},
@@ -34,19 +36,21 @@ var headingStarts = [][]string{
 	levelColumn:     {"cap thuc hien", "cap giai quyet", "level"},
 }
 
-// numberHeadings are the headings of the column that numbers the rows, in the form that [words] returns.
+// numberHeadings lists the Vietnamese headings for a column of row numbers, in lower case without diacritics.
 var numberHeadings = []string{"stt", "tt", "so tt"}
 
-// columnOf returns the column that a heading names, or -1.
+// columnOf returns the kind of column that a heading names, such as feeColumn for "Lệ phí" (fee). It returns -1 if the
+// heading is not recognised.
 func columnOf(heading string) int {
 	text := words(heading)
-	if text == "thu tuc hanh chinh" { // only as the whole heading, because the title of a section begins like that too
+	if text == "thu tuc hanh chinh" { // require an exact match, because section titles also begin with these words
 		return titleColumn
 	}
 	return slices.IndexFunc(headingStarts, func(starts []string) bool { return begins(text, starts...) })
 }
 
-// columnsOf returns the position of each column among some headings, or -1 for a column that they lack.
+// columnsOf locates the recognised columns in a row of headings. The result is indexed by the kind of column: for
+// example, positions[feeColumn] is the index of the first heading for fees, or -1 if there is none.
 func columnsOf(headings []string) (positions []int) {
 	positions = slices.Repeat([]int{-1}, len(headingStarts))
 	for position, heading := range slices.Backward(headings) {
@@ -57,17 +61,19 @@ func columnsOf(headings []string) (positions []int) {
 	return positions
 }
 
-// isListHeading reports whether a row has the headings that make a table a catalogue sheet: a title, a time limit and a
-// fee. The first two are not enough, because a table of steps may have them.
+// isListHeading reports whether a row holds the column headings of a list of procedures. The row must have headings for
+// a title, a time limit and a fee. The fee is required because a table of steps can have the other two headings as
+// well.
 func isListHeading(cells []string) bool {
-	if len(cells) < 3 { // most rows of an annex are paragraphs
+	if len(cells) < 3 { // a quick exit for paragraphs of text, which are common
 		return false
 	}
 	columns := columnsOf(cells)
 	return min(columns[titleColumn], columns[limitColumn], columns[feeColumn]) >= 0
 }
 
-// joinHeadingRows returns the rows of a sheet, with one row in place of the headings of a list that take two.
+// joinHeadingRows returns the rows of a sheet with each two-row heading merged into a single row. Two rows are merged
+// only if together they form the column headings of a list of procedures.
 func joinHeadingRows(rows []officefile.Row) (joined []officefile.Row) {
 	for i, r := range rows {
 		if i > 0 && hasSubheadings(rows[i-1].Cells, r.Cells) {
@@ -81,8 +87,9 @@ func joinHeadingRows(rows []officefile.Row) (joined []officefile.Row) {
 	return joined
 }
 
-// hasSubheadings reports whether the lower of two rows divides a cell of the upper row into several columns. A cell
-// that spans several columns or rows is either empty or repeated in the later ones.
+// hasSubheadings reports whether two adjacent rows form a two-row table heading. They do if a cell of the upper row
+// spans several columns, and the lower row gives those columns different subheadings. A merged cell appears in the
+// input as its text followed by empty cells or by copies of the text.
 func hasSubheadings(upper, lower []string) bool {
 	above, below := row{cells: upper}, row{cells: lower}
 	if len(above.filled()) < 3 || slices.ContainsFunc(slices.Concat(upper, lower), nationalCode().MatchString) {
@@ -93,15 +100,17 @@ func hasSubheadings(upper, lower []string) bool {
 	for i := 1; i < len(lower); i++ {
 		isSpanned := above.cell(i) == "" || above.cell(i) == above.cell(i-1)
 		if isSpanned && isNew(i-1) && isNew(i) && below.cell(i) != below.cell(i-1) {
-			// The first heading has no subheading, whereas a caption or the row "(1) (2) (3)" has its number there.
+			// A real heading has no subheading in its first column. A caption, or a row of column numbers such as "(1)
+			// (2) (3)", has a number there.
 			return !isNew(slices.IndexFunc(upper, func(cell string) bool { return cell != "" }))
 		}
 	}
 	return false
 }
 
-// joinHeadings returns one heading for each column of two rows. A subheading that names a column stands alone, as "Mã
-// TTHC" does under "Thông tin thủ tục". Any other follows the heading above, as in "Thời hạn giải quyết Sau cắt giảm".
+// joinHeadings merges a two-row table heading into one heading for each column. A subheading that is recognised by
+// itself is used alone: "Code" under "Details" gives "Code". Any other subheading is appended to the heading above it:
+// "After reduction" under "Time limit" gives "Time limit After reduction".
 func joinHeadings(upper, lower []string) (headings []string) {
 	var group string
 	for i := range max(len(upper), len(lower)) {
@@ -119,23 +128,26 @@ func joinHeadings(upper, lower []string) (headings []string) {
 	return headings
 }
 
-// listTable describes one table of a catalogue sheet by its row of headings.
+// listTable describes the columns of one table in a list of procedures. A list may consist of several tables with
+// different columns.
 type listTable struct {
 	headings   []string
-	columns    []int // the position of each column among the headings, or -1
-	repealLine int   // the row of the headings if they say that the procedures are repealed, or 0
-	diagnostic error // why no row of the table can be imported, or nil
+	columns    []int // the index in headings for each kind of column, such as feeColumn, or -1
+	repealLine int   // the line of the headings if they mark the procedures as repealed, or 0
+	diagnostic error // why none of the table's rows can be imported, or nil
 }
 
-// newListTable returns the table that begins with a row of headings.
+// newListTable parses the heading row of a table in a list of procedures. If required columns are missing or
+// duplicated, the result's diagnostic field says so.
 func newListTable(r officefile.Row) *listTable {
 	table := &listTable{columns: columnsOf(r.Cells)}
 	for _, cell := range r.Cells {
 		table.headings = append(table.headings, shorten(cleanCell(cell), 120))
 	}
 
-	// A table of amendments can mention repeals too, as in "Văn bản quy định việc sửa đổi, bãi bỏ". A table with columns
-	// for both replaced procedures and their successors is reported for those columns, and not as repealed.
+	// A heading that mentions a repeal marks the whole table as repealed. There are two exceptions. A heading that also
+	// says "sửa đổi" (amend) belongs to a table of amendments. A table with duplicate columns may list old procedures
+	// beside their successors, so only the duplicates are reported.
 	isOfRepeal := func(heading string) bool {
 		return repealWords().MatchString(heading) && !has(words(heading), "sua doi")
 	}
@@ -150,8 +162,8 @@ func newListTable(r officefile.Row) *listTable {
 	return table
 }
 
-// checkDistinctColumns returns an error if the table has two columns of codes, titles, time limits or fees. Taking the
-// first could import a replaced procedure, or a time limit from before it was shortened.
+// checkDistinctColumns returns an error if the table has two columns of codes, titles, time limits or fees. Such a
+// table often shows old and new values side by side, so using the first column could import an obsolete value.
 func (t *listTable) checkDistinctColumns() error {
 	for position, heading := range t.headings {
 		column := columnOf(heading)
@@ -164,7 +176,8 @@ func (t *listTable) checkDistinctColumns() error {
 	return nil
 }
 
-// ignoredColumns names the columns that have a text in some row but are not read, apart from the numbers of the rows.
+// ignoredColumns returns the headings of the columns that contain data but are not imported, so that the report can
+// tell the user. It omits the column of row numbers. A column without a heading is listed as "column N".
 func (s *catalogueSheet) ignoredColumns(lang i18n.Lang) (names []string) {
 	for _, r := range s.rows {
 		if r.table.diagnostic != nil {

@@ -8,50 +8,58 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// structure is a worksheet divided into procedures, by the kinds of its rows alone. It points into the worksheet, and
-// is out of date once a row is inserted or removed, or a title, a heading or a meaning changes.
+// structure is a worksheet divided into one table for each procedure, according to the Kind of each row.
+//
+// It holds pointers into Worksheet.Rows. Build a new structure after inserting or removing a row, or after changing a
+// title, a heading or a column's meaning.
 type structure struct {
-	entries []*entry          // the rows of the annex
-	actors  map[string]*entry // the rows of KindActor, by actorKey
-	tables  []*table          // the procedures, each of which has a step
-	// emptyTitles are the titles that have neither steps nor cases.
+	entries []*entry          // all rows except those of KindActor and KindColumns
+	actors  map[string]*entry // the rows of KindActor, keyed by actorKey
+	tables  []*table          // one for each procedure; every table has at least one step
+	// emptyTitles holds the titles that have neither steps nor subtitles below them.
 	emptyTitles []*entry
 }
 
-// table is the rows of one procedure.
+// table holds the worksheet rows that describe one procedure.
 type table struct {
-	// title is the row of its title or, if that is missing, its first step.
+	// title is the title row, or the first step if the table has no title.
 	title *entry
-	// parents are the titles of which it is a case, the outermost first.
+	// parents holds the enclosing titles, outermost first. For example, a variant numbered "2.1" has the parent "2".
 	parents []*entry
-	// rows are those after the title, up to the next title, with at most maxClosingNotes notes at their end.
+	// rows holds the rows up to the next title, with at most maxClosingNotes trailing notes.
 	rows []*entry
-	// actors are those of the whole worksheet.
+	// actors holds the whole worksheet's rows of KindActor, which say who performs the steps. It is keyed by actorKey.
 	actors map[string]*entry
-	// spellers has, for each office, the first of those actors whose words name it.
+	// spellers maps an office to the first row in actors that names it. That row can supply the office's display title.
 	spellers map[string]*entry
 
-	// level is commune or province. isLevelGuessed is set if neither the options nor a line of the annex gave it.
+	// level is the level of government: commune or province. isLevelGuessed is true if neither the options nor the
+	// document state the level.
 	level          string
 	isLevelGuessed bool
 
-	// sector is that of the last heading before its first step that names one, or "".
+	// sector is the field of administration, such as land, from the nearest heading that names one. It may be "".
 	sector string
 
-	// amends is the procedure of which it is the next version, or nil. amendsQuestion asks about that, or is zero.
+	// amends is the published procedure that the table amends, or nil. amendsQuestion asks the user to confirm an
+	// uncertain match, and is otherwise zero.
 	amends         *published
 	amendsQuestion i18n.Text
-	// splits is the procedure of a catalogue sheet of which it is a further case, or nil.
+	// splits is nil unless this table is a new variant of a published procedure that was imported without steps. It
+	// then points to that procedure, whose documents and fee the variant inherits.
 	splits *published
 }
 
-// The levels of a procedure. In a worksheet, commune is also the office of a commune's committee.
+// The levels of government that can run a procedure. In a worksheet, commune is also the name of an office: the
+// commune's own administration.
 const (
 	commune  = "commune"
 	province = "province"
 )
 
-// structure divides the worksheet into procedures. level is that of all of them, or "".
+// structure divides the worksheet into one table for each procedure. The level parameter sets the level of government,
+// commune or province, for all tables. If it is "", each table's level is taken from the document or guessed from its
+// steps.
 func (w *Worksheet) structure(level string) *structure {
 	result := &structure{entries: w.entries(), actors: w.actors()}
 
@@ -66,9 +74,9 @@ func (w *Worksheet) structure(level string) *structure {
 	for _, t := range all {
 		switch {
 		case len(t.steps()) > 0:
-			t.dropDistantNotes() // pages of forms after the last table must not make it too long
+			t.dropDistantNotes() // pages of forms after the last table must not count towards its row limit
 			result.tables = append(result.tables, t)
-		case !isParent[t.title]: // a title with cases needs no steps, because each case has its own
+		case !isParent[t.title]: // a parent title needs no steps, because the tables below it have their own
 			result.emptyTitles = append(result.emptyTitles, t.title)
 		}
 	}
@@ -83,7 +91,8 @@ func (w *Worksheet) structure(level string) *structure {
 	return result
 }
 
-// actors reads the rows of KindActor. Of several with the same words, the first counts.
+// actors returns the worksheet's rows of [KindActor], keyed by [actorKey]. Each such row maps a text that names who
+// performs a step to an office and a role. If several rows have the same key, the first row wins.
 func (w *Worksheet) actors() map[string]*entry {
 	actors := map[string]*entry{}
 	for i := range w.Rows {
@@ -98,7 +107,11 @@ func (w *Worksheet) actors() map[string]*entry {
 	return actors
 }
 
-// spellersOf returns, for each office, the first of the actors whose words name it.
+// spellersOf finds, for each office, a text that spells out the office's name, such as "Director of the Health
+// Department". The text provides a display title when a table's own steps do not name the office.
+//
+// The actors parameter holds the worksheet's rows of KindActor, which say who performs the steps. The result maps each
+// office to the first of those rows that names it.
 func spellersOf(actors map[string]*entry) map[string]*entry {
 	spellers := map[string]*entry{}
 	for _, actor := range actors {
@@ -110,20 +123,25 @@ func spellersOf(actors map[string]*entry) map[string]*entry {
 	return spellers
 }
 
-// actorKey returns the same text for actors that differ only in case, accents and punctuation.
+// actorKey returns the lookup key for a text that names who performs a step. Texts have the same key if they differ
+// only in letter case, accents, spaces and punctuation.
 func actorKey(written string) string { return i18n.Fold(written) }
 
-// divide returns a table for each title, even one without steps, and one for the steps before the first title.
+// divide splits the rows into tables, starting a new table at each title row. The result includes tables without steps.
+// Steps before the first title form a table of their own.
+//
+// The givenLevel parameter sets the level of government for all tables. If it is "", each table gets the level that the
+// document most recently stated, if any.
 func (s *structure) divide(givenLevel string) (tables []*table) {
 	var current *table
-	var open []*entry // the latest title and its parents
+	var open []*entry // the most recent title and its parents
 	statedLevel := ""
 	sector := ""
 	hasStep := map[*table]bool{}
 
 	for _, e := range s.entries {
-		// A level that a line states holds for the tables after it, until another is stated. A phase may name a level
-		// too, but only to say where its own steps are done.
+		// A level in a note or a title applies to the following tables, until another level is stated. Ignore a level
+		// in a phase, which only says where that phase's steps are performed.
 		if e.Kind == KindNote || e.Kind == KindTitle {
 			statedLevel = cmp.Or(levelIn(e.duty), statedLevel)
 		}
@@ -135,8 +153,8 @@ func (s *structure) divide(givenLevel string) (tables []*table) {
 
 		switch {
 		case e.Kind == KindTitle:
-			// A title ends the open ones that are nested as deeply or more, as "3" ends "2" and "2.1". The others are
-			// its parents.
+			// A title closes the earlier titles at the same or a greater depth: "3" closes "2" and "2.1". The titles
+			// that stay open are its parents.
 			isClosed := func(earlier *entry) bool { return titleDepth(earlier) >= titleDepth(e) }
 			open = slices.DeleteFunc(open, isClosed)
 			begin(slices.Clone(open))
@@ -144,7 +162,7 @@ func (s *structure) divide(givenLevel string) (tables []*table) {
 		case current != nil:
 			current.rows = append(current.rows, e)
 		case e.Kind == KindStep:
-			// No title has come yet, so the step stands in for one. The rows before it belong to no table.
+			// There is no title yet, so use the first step in its place. The rows before that step belong to no table.
 			begin(nil)
 			current.rows = []*entry{e}
 		}
@@ -158,20 +176,23 @@ func (s *structure) divide(givenLevel string) (tables []*table) {
 	return tables
 }
 
-// titleDepth returns how deeply a title is nested: 1 for "2" or no number, 2 for "2.1", and most for a letter.
+// titleDepth returns the nesting depth of a title, judged by its number. The depth is 1 for "2" or for no number, and 2
+// for "2.1". A title with a letter, such as "a)", is deeper than any title with digits.
 func titleDepth(title *entry) int {
 	const ofLetter = 9
 	switch {
 	case title.number == "":
 		return 1
 	case beginsWithDigit(title.number):
-		// A label such as "Bước 1.1.1" can have any depth, and so could give a case thousands of parents.
+		// Cap the depth. A label such as "Bước 1.1.1" can have any number of parts, which could give a table thousands
+		// of parents.
 		return min(strings.Count(title.number, ".")+1, ofLetter-1)
 	}
 	return ofLetter
 }
 
-// levelIn returns the level that a text names in capitals, or "" if it names none or both.
+// levelIn returns [commune] if the text contains "CẤP XÃ" (commune level), and [province] if it contains "CẤP TỈNH"
+// (provincial level). Only capitals match. The result is "" if the text contains neither phrase or both.
 //
 //i18n:keep vocabulary
 func levelIn(text string) string {
@@ -186,25 +207,25 @@ func levelIn(text string) string {
 	return province
 }
 
-// hasTitle reports whether a row of KindTitle stands before the table.
+// hasTitle reports whether the table has a title row. If it does not, t.title is the first step.
 func (t *table) hasTitle() bool { return t.title.Kind == KindTitle }
 
-// line returns the line of the table's title.
+// line returns the line number of the table's title in the imported file.
 func (t *table) line() int { return t.title.Line }
 
-// steps returns the rows of KindStep.
+// steps returns the table's rows of [KindStep], which do not include alternatives or waits.
 func (t *table) steps() []*entry {
 	return filter(t.rows, func(e *entry) bool { return e.Kind == KindStep })
 }
 
-// stepSpan returns the positions in t.rows of the first step and of the last.
+// stepSpan returns the indexes in t.rows of the first and the last step. The table must have a step.
 func (t *table) stepSpan() (first, last int) {
 	steps := t.steps()
 	return slices.Index(t.rows, steps[0]), slices.Index(t.rows, steps[len(steps)-1])
 }
 
-// ownRows returns the title and the rows up to the last that is no note or heading. What follows those introduces the
-// next procedure, or closes the annex.
+// ownRows returns the table's title and rows, without any trailing notes and headings. Those trailing rows usually
+// introduce the next procedure or end the document.
 func (t *table) ownRows() []*entry {
 	own := t.rows[:t.ownEnd()]
 	if !t.hasTitle() {
@@ -213,7 +234,7 @@ func (t *table) ownRows() []*entry {
 	return slices.Concat([]*entry{t.title}, own)
 }
 
-// ownEnd returns the position in t.rows after the last row that is no note or heading.
+// ownEnd returns the length of t.rows without its trailing notes and headings.
 func (t *table) ownEnd() int {
 	end := len(t.rows)
 	for t.rows[end-1].Kind == KindNote || t.rows[end-1].Kind == KindHeading {
@@ -222,8 +243,9 @@ func (t *table) ownEnd() int {
 	return end
 }
 
-// closingNotes returns the notes after ownRows that look like a step or a total. The guess would take them for one
-// again, so the next import needs to know that the officer has not.
+// closingNotes returns the notes at the end of the table that look like a step or a total. The importer probably
+// guessed that they were steps or totals, and the user corrected them to notes. They are stored in the procedure's
+// file, so that the next import does not repeat the mistake.
 func (t *table) closingNotes() []*entry {
 	own := t.ownRows()
 	last := own[len(own)-1]
@@ -233,37 +255,39 @@ func (t *table) closingNotes() []*entry {
 	})
 }
 
-// actorOf returns the row of the actor that a step names, or nil.
+// actorOf returns the row of [KindActor] that gives the office and role of the step's performer, or nil if there is no
+// such row.
 func (t *table) actorOf(step *entry) *entry { return t.actors[actorKey(step.actor)] }
 
-// keptRows returns copies of the rows of a worksheet that builds just this table, without their lines and doubts. The
-// procedure's file keeps them, so that the next import can reuse the officer's answers.
+// keptRows returns the worksheet rows to store in the procedure's file, so that the next import can reuse the user's
+// corrections. The rows are enough to rebuild this table alone: they include its parent titles, its headings, and the
+// actor rows that say who performs its steps. The rows are copies, with Line and Question cleared.
 func (t *table) keptRows() []Row {
 	var actors, rows []*entry
 	if t.sector != "" {
 		rows = append(rows, &entry{Row: &Row{Kind: KindNote, Cells: []string{sectorLabel + t.sector}}})
 	}
 
-	var heading *entry // the last one in rows
+	var heading *entry // the heading that was most recently added to rows
 	for _, e := range slices.Concat(t.parents, t.ownRows(), t.closingNotes()) {
-		if e.Kind == KindHeading { // it is added with the first row that needs it
+		if e.Kind == KindHeading { // a heading is added below, before the first row that needs it
 			continue
 		}
-		// A paragraph is read without the meanings of the columns, so it needs no heading.
+		// A paragraph needs no heading, because it is not divided into columns.
 		if !e.isParagraph() && e.heading != heading {
 			heading = e.heading
 			rows = append(rows, heading, heading.columns)
 		}
 		rows = append(rows, e)
 
-		// Only steps and alternatives take a role from their actor. actor is nil for one that names nobody.
+		// Only steps and alternatives need their actor row. actor is nil if the row names nobody.
 		if actor := t.actorOf(e); e.isWork() && actor != nil && !slices.Contains(actors, actor) {
 			actors = append(actors, actor)
 		}
 	}
 
-	// If the steps at an office give it no title, an actor of another table may. Without that actor's row, the kept
-	// rows would build another title.
+	// An office's title may come from an actor that only another table uses. Keep that actor's row too, or the stored
+	// rows would produce a different title.
 	plan := t.plan()
 	for _, office := range plan.offices() {
 		if speller := plan.borrowedSpeller(office.Name); speller != nil && !slices.Contains(actors, speller) {

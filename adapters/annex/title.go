@@ -9,37 +9,45 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// This file makes the title, the codes and the name of a procedure, and finds the number of the decision.
+// This file extracts a procedure's title, national codes and sector, and derives the procedure's name. It also finds
+// the number of the decision that published the annex.
 
 //i18n:keep vocabulary
 var (
-	// titleLead matches the words that every title of an annex begins with.
+	// titleLead matches a standard prefix of a title, such as "Tên thủ tục:" (name of procedure).
 	titleLead = pattern(`(?i)^(?:quy trình[^:“"]{0,70}: ?|tên (?:thủ tục|tthc)[^:]{0,20}: ?)?[“"]?(?:thủ tục:? )?`)
-	// titleHeadings matches the headings of parts and fields that stand before a numbered title, in the same paragraph.
+	// titleHeadings matches section headings that run into a procedure's title, such as everything before "Permit" in
+	// "I. SECTOR: LAND 1. Permit".
 	titleHeadings = pattern(`^(?:\P{Ll}{12,}|(?:Phần )?[A-EIVX]{1,4}[.:] (?i:lĩnh vực|thủ tục hành chính|tthc|quy trình|danh mục)\D*) \d{1,3}(?:\.\d+)* ?[.)] `)
-	// titleCode matches the codes in a title, and titleTime the total at its end.
+	// titleCode matches the national procedure codes in a title. titleTime matches a total time limit at the end of a
+	// title.
 	titleCode = pattern(`(?i)[ –-]*\(?(?:mã [\p{L} ]{0,30}:? ?)?(?:\d\.\d{6}[.\dH]*[,; ]*)+\)?`)
 	titleTime = pattern(`(?i)[ .(–-]+(?:tổng )?thời (?:gian|hạn) (?:giải quyết|thực hiện)(?:[^:]{0,20}:| \d).*$`)
 )
 
 //i18n:keep vocabulary
 var (
-	// serial matches a line of a few words and a number, such as "Quy trình số 11".
+	// serial matches a few words followed by a number, such as "Quy trình số 11" (process no. 11).
 	serial = pattern(`^(?:\pL+:? ){1,5}\d{1,3}(?:\.\d{1,2})*[.:]?$`)
-	// labelledName matches a line that says it gives the name of the procedure.
+	// labelledName matches a line that begins with "Tên thủ tục:" (name of procedure) or a similar label.
 	labelledName = pattern(`(?i)^tên (?:thủ tục|tthc)[^:]{0,20}: ?\S`)
 )
 
-// isSerial reports whether a line seems only to number its table.
+// isSerial reports whether the row only numbers a table, as in "Quy trình số 11" (process no. 11), and does not name
+// the procedure.
 func (e *entry) isSerial() bool { return serial().MatchString(e.duty) }
 
-// isLabelledName reports whether a line reads like "Tên thủ tục: Cấp phép".
+// isLabelledName reports whether the row gives a procedure's name after a label, as in "Tên thủ tục: Cấp phép" (Name of
+// procedure: Licensing).
 func (e *entry) isLabelledName() bool { return labelledName().MatchString(e.duty) }
 
-// nationalCode matches the code of a procedure, without a province's suffix.
+// nationalCode matches a procedure's code in Viet Nam's national database, such as "1.000080", without any provincial
+// suffix.
 var nationalCode = pattern(`\b\d\.\d{6}\b`)
 
-// plainTitle returns a title without the headings before it, and without its number, codes and total.
+// plainTitle extracts a procedure's title from a printed title line. It removes section headings, the number, standard
+// prefixes, procedure codes and the total time limit. For example, "1. Thủ tục cấp phép (Mã TTHC: 1.000001)" becomes
+// "Cấp phép". The result is "" if nothing remains.
 func plainTitle(title string) string {
 	title = titleHeadings().ReplaceAllString(title, "")
 	title = titleCode().ReplaceAllString(title, " ")
@@ -55,23 +63,26 @@ func plainTitle(title string) string {
 	return strings.ToUpper(string(letters[0])) + string(letters[1:])
 }
 
-// sectorLabel begins the note in which a procedure's kept rows have its sector.
+// sectorLabel means "Sector: ". It begins the note that records a procedure's sector among the worksheet rows that are
+// stored in the procedure's file.
 //
 //i18n:keep stored
 const sectorLabel = "Lĩnh vực: "
 
 //i18n:keep vocabulary
 var (
-	// sectorHeading matches a heading that names a sector, and captures the rest of it.
+	// sectorHeading matches a heading that contains "lĩnh vực" (sector), and captures the text after those words.
 	sectorHeading = pattern(`^(?:\P{Ll}*|(?i:phần|mục|danh mục|quy trình nội bộ|thủ tục hành chính) .*?)(?i:lĩnh vực) ?:? (.+)`)
-	// afterSector matches what may follow the name of the sector, such as the number of its procedures.
+	// afterSector matches extra text after a sector's name, such as the number of its procedures.
 	afterSector = pattern(`(?i)(?:[(:\d]| (?:thuộc|áp dụng|cấp xã|cấp tỉnh|trên địa bàn)).*`)
 )
 
-// sectorIn returns the sector that a row names as a heading, or "".
+// sectorIn returns the sector (field of administration) that a heading introduces, or "" if the row is not such a
+// heading. For example, "I. LĨNH VỰC ĐẤT ĐAI" (sector: land) gives "Đất đai".
 func sectorIn(e *entry) string {
 	text := unnumbered(e.duty)
-	// The name of a procedure may speak of a sector too, so only the headings before it count.
+	// In a title, search only the headings that precede it, because the procedure's own name may also contain the word
+	// "sector".
 	if e.Kind == KindTitle && !begins(words(text), "linh vuc") {
 		text = titleHeadings().FindString(e.duty)
 	}
@@ -87,7 +98,8 @@ func sectorIn(e *entry) string {
 	return i18n.Capitalise(sector)
 }
 
-// titles returns the rows of the table's parents and of its own title.
+// titles returns the enclosing title rows, outermost first, followed by the table's own title row. It returns nil if
+// the table has no title.
 func (t *table) titles() []*entry {
 	if !t.hasTitle() {
 		return nil
@@ -95,7 +107,9 @@ func (t *table) titles() []*entry {
 	return slices.Concat(t.parents, []*entry{t.title})
 }
 
-// fullTitle returns the title of the procedure, after those of which it is a case.
+// fullTitle returns the title of the table's procedure. If the table is nested under other titles, the result begins
+// with those titles, as in "Building permit. Renewal". A table without a title gets a Vietnamese placeholder that means
+// "unnamed procedure".
 func (t *table) fullTitle() string {
 	var parts []string
 	for _, title := range t.titles() {
@@ -107,8 +121,8 @@ func (t *table) fullTitle() string {
 	return cmp.Or(strings.Join(parts, ". "), "Thủ tục chưa có tên")
 }
 
-// codes returns the national codes in the title and in the lines under it, or else those of the nearest parent that
-// has any.
+// codes returns the national codes of the table's procedure, such as "1.000080". It searches the title and the rows
+// before the first step. If they have no code, it uses the nearest enclosing title that has one.
 func (t *table) codes() []string {
 	first, _ := t.stepSpan()
 	codes := codesIn(slices.Concat([]*entry{t.title}, t.rows[:first]))
@@ -118,10 +132,12 @@ func (t *table) codes() []string {
 	return codes
 }
 
-// maxCodes is above the number of procedures that share one table.
+// maxCodes limits the number of procedure codes that are collected for one table. No real table is shared by so many
+// procedures.
 const maxCodes = 100
 
-// codesIn returns the different national codes in some rows, in ascending order.
+// codesIn returns the national procedure codes, such as "1.000080", that appear in the rows. The result is sorted and
+// has no duplicates.
 func codesIn(rows []*entry) (codes []string) {
 	for _, e := range rows {
 		codes = append(codes, nationalCode().FindAllString(strings.Join(e.Cells, " "), maxCodes-len(codes))...)
@@ -130,8 +146,9 @@ func codesIn(rows []*entry) (codes []string) {
 	return slices.Compact(codes)
 }
 
-// NameOf returns a name for a procedure from the first words of its title, such as "cap-phep", or ""
-// if no word is in Latin letters.
+// NameOf converts the first words of a title into an ASCII name for a procedure. For example, "Cấp phép" becomes
+// "cap-phep". The name has at most 44 characters and begins with a letter. NameOf returns "" if the title has no usable
+// word.
 func NameOf(title string) string {
 	var name string
 	for w := range strings.FieldsSeq(words(title)) {
@@ -145,7 +162,8 @@ func NameOf(title string) string {
 	return strings.TrimPrefix(name, "-")
 }
 
-// procedureName returns the first words of the title, and the code if there is one.
+// procedureName returns a name for a new procedure, made from its title and its first national code. For example, "Cấp
+// phép" with the code "1.000080" becomes "cap-phep-1-000080". The name may not be unique.
 func procedureName(title string, codes []string) string {
 	name := cmp.Or(NameOf(title), "thu-tuc")
 	if len(codes) > 0 {
@@ -156,13 +174,17 @@ func procedureName(title string, codes []string) string {
 
 //i18n:keep vocabulary
 var (
-	// decisionLead matches the words that people type before the number of a decision.
+	// decisionLead matches the words that people type before a decision's number, such as "Quyết định số" (Decision
+	// no.).
 	decisionLead = pattern(`(?i)^(?:quyết định )?(?:số:? )?`)
-	// decisionNumber matches the line with which an annex names its decision, and captures the number and the date.
+	// decisionNumber matches the line "attached to Decision ..." in an annex. It captures the decision's number, day,
+	// month and year.
 	decisionNumber = pattern(`(?i)kèm theo quyết định(?: số)?:? ?(\d+ ?(?:/\d{4})?/ ?QĐ-[\pL.-]*\pL)(?:,? ngày (\d\d?)(?:/| tháng )(\d\d?)(?:/| năm )(\d{4}))?`)
 )
 
-// findDecision returns the number and date of the decision that an annex names above its first heading, or "".
+// findDecision returns the number and date of the official decision to which the document is attached, such as
+// "15/QĐ-UBND ngày 05/01/2027". It searches only the rows above the first table heading. The date is omitted if the
+// document gives none, and the result is "" if no decision is found.
 func findDecision(entries []*entry) string {
 	for _, e := range entries {
 		if e.heading != nil {

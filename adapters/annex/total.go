@@ -6,7 +6,9 @@ import (
 	"strings"
 )
 
-// sum returns the counted minutes of the steps among some rows, in a class.
+// sum adds up the time limits of the steps in rows, in minutes, counting a day as 8 hours. A table can have a time
+// column for each class of districts, such as remote districts, and the class parameter selects the column. Steps that
+// are marked "not counted" add nothing.
 func sum(rows []*entry, class string) (minutes int64) {
 	var running runningSum
 	for _, e := range rows {
@@ -15,10 +17,11 @@ func sum(rows []*entry, class string) (minutes int64) {
 	return running.minutes()
 }
 
-// runningSum adds up the steps among consecutive rows. Of a step and its alternatives, the longest counts.
+// runningSum adds up the time limits of steps as their rows are added in order. A step may be followed by alternative
+// rows, which can replace it. Only the longest limit in such a group counts.
 type runningSum struct {
-	earlier int64 // the minutes before the current step
-	longest int64 // of the current step and its alternatives so far
+	earlier int64 // the sum in minutes of the steps before the current step
+	longest int64 // the longest limit in minutes among the current step and its alternatives
 }
 
 func (s *runningSum) add(e *entry, class string) {
@@ -33,23 +36,29 @@ func (s *runningSum) add(e *entry, class string) {
 
 func (s *runningSum) minutes() int64 { return s.earlier + s.longest }
 
-// statement is an amount that may be the total of a table.
+// statement is a duration that may be a procedure's total time limit, together with the row that states it.
 type statement struct {
 	row    *entry
 	amount amount
 }
 
-// statedTotals returns all that may be the total of a table, the likeliest first: the amounts in its rows of totals
-// from the last one up, in its title, in the lines before its steps that speak of the time, and in its parents.
+// statedTotals returns every duration that could be the procedure's total time limit, with the most likely first. It
+// searches these places in order:
+//
+//   - the table's total rows, from the bottom up
+//   - the title
+//   - any rows that mention time and come before the first step
+//   - the titles of the sections that contain the table, innermost first
 func (t *table) statedTotals() (stated []statement) {
 	rows := filter(t.rows, func(e *entry) bool { return e.Kind == KindTotal })
 	slices.Reverse(rows)
-	if t.hasTitle() { // otherwise t.title is the first step, whose time is its own
+	if t.hasTitle() { // otherwise t.title is the first step, whose time is not a total
 		rows = append(rows, t.title)
 	}
 
 	first, _ := t.stepSpan()
-	// An alternative may stand above the first step, but its time is its own too. The totals are listed already.
+	// Skip an alternative above the first step, because its time is not a total. Skip total rows, which are already
+	// listed.
 	speaksOfTime := func(e *entry) bool { return !e.isWork() && e.Kind != KindTotal && timeWords().MatchString(e.duty) }
 	rows = append(rows, filter(t.rows[:first], speaksOfTime)...)
 	for _, parent := range slices.Backward(t.parents) {
@@ -64,7 +73,8 @@ func (t *table) statedTotals() (stated []statement) {
 	return stated
 }
 
-// statedAmounts returns the amounts in the time cell of a row, or else those in its words.
+// statedAmounts returns the durations in the row that could be a procedure's total time limit. It uses the row's time
+// cell if that cell has a duration, and otherwise searches all the row's text.
 func (e *entry) statedAmounts() []amount {
 	if e.time() != "" {
 		if amounts := totalsIn(e.time(), cmp.Or(e.heading.units[ordinary], days)); len(amounts) > 0 {
@@ -72,47 +82,53 @@ func (e *entry) statedAmounts() []amount {
 		}
 	}
 
-	// An amount in a title may be part of the procedure's name.
+	// Ignore a title unless it mentions time or has brackets, because a duration may just be part of the procedure's
+	// name.
 	if e.Kind == KindTitle && !timeWords().MatchString(e.duty) && !strings.Contains(e.duty, "(") {
 		return nil
 	}
 	return totalsIn(strings.Join(e.filled(), "; "), "")
 }
 
-// matching returns the statements of so many minutes.
+// matching returns the candidate totals that last exactly the given number of minutes.
 func matching(stated []statement, minutes int64) []statement {
 	return filter(stated, func(s statement) bool { return s.amount.minutes() == minutes })
 }
 
-// balance compares the steps of a table with its total, in one class.
+// balance compares the sum of a table's step time limits with the total that the table states. A table has one balance
+// for its default limits, and one for each class of districts (such as remote districts) that has its own limits.
 type balance struct {
 	class  string
-	steps  amount // their sum
-	stated amount // the total, or zero if it is missing
+	steps  amount // the sum of the steps
+	stated amount // the stated total, or zero if there is none
 }
 
 func (b balance) isRight() bool { return !b.stated.isZero() && b.stated.minutes() == b.steps.minutes() }
 
-// binding returns the total that the procedure gets. The sum stands in for a missing one.
+// binding returns the total time limit that the imported procedure gets: the stated total, or the sum of the steps if
+// no total is stated.
 func (b balance) binding() amount { return cmp.Or(b.stated, b.steps) }
 
-// balances returns the row that states the total, or else the title, and the balance of each class that has limits of
-// its own, after the ordinary one.
+// balances compares the sum of the table's step time limits with the stated total. The first comparison is for the
+// default limits. One more follows for each class of districts, such as remote districts, that has its own limits.
+//
+// The method also returns the row that states the total, or the title row if no total is stated.
 func (t *table) balances() (*entry, []balance) {
 	total := t.total()
 	balances := []balance{{class: ordinary, steps: t.sumAs(total.amount, ordinary), stated: total.amount}}
 
 	heading := t.steps()[0].heading
-	if heading == nil { // the officer has marked a step above the first heading, where no class has a column
+	if heading == nil { // the user marked a step above the first heading, so there are no columns for classes
 		return total.row, balances
 	}
 	for _, class := range heading.classes() {
 		cell := total.row.times[class]
-		// A bare number has the unit that the heading gives, or else that of the ordinary total, or else is in days.
+		// A bare number takes its unit from the column heading, or else from the default total. The last resort is
+		// days.
 		stated := firstAmount(cell, cmp.Or(heading.units[class], total.amount.unit, days)).inOfficeHours()
 
-		// A total of 0 says that the class has no other limit. Without any total, it has one if the sum of its steps
-		// differs from the ordinary sum, unless that is only because its column is filled with zeros.
+		// The class has limits of its own if its cell in the total row gives a duration. Failing that, it has them if
+		// its steps add up to a different sum from the default steps, unless that sum or the total's cell is 0.
 		minutes := sum(t.rows, class)
 		stepsDiffer := minutes != 0 && minutes != sum(t.rows, ordinary)
 		if !stated.isZero() || (stepsDiffer && !zeroTime().MatchString(cell)) {
@@ -122,8 +138,9 @@ func (t *table) balances() (*entry, []balance) {
 	return total.row, balances
 }
 
-// total returns the stated amount that equals the sum of the steps, or else the likeliest. If none is stated, it
-// returns the title with a zero amount.
+// total returns the procedure's stated total time limit and the row that states it. If the table has several
+// candidates, the method prefers a candidate that equals the sum of the steps. If there is no candidate, it returns the
+// title row with a zero amount.
 func (t *table) total() statement {
 	stated := t.statedTotals()
 	if right := matching(stated, sum(t.rows, ordinary)); len(right) > 0 {
@@ -133,7 +150,7 @@ func (t *table) total() statement {
 		return statement{row: t.title}
 	}
 
-	// A table may leave out "làm việc" in its last row, having said it above.
+	// The total row may omit "làm việc" (working), although another row gives the same total in working time.
 	total := stated[0]
 	saysWorking := func(s statement) bool { return s.amount.isWorking() && s.amount.minutes() == total.amount.minutes() }
 	if slices.ContainsFunc(stated, saysWorking) {
@@ -143,8 +160,12 @@ func (t *table) total() statement {
 	return total
 }
 
-// sumAs returns the sum of the steps in a class, or zero if they have no time. It is written like the total, or like
-// the steps if that is zero.
+// sumAs returns the sum of the table's step time limits, in units that are easy to compare with total. For example, 960
+// minutes become "2 days" if total is in days, and "16 hours" if total is in hours. If total is zero, the steps' own
+// units are used.
+//
+// The class parameter selects the time column for a class of districts. The result is zero if no step has a counted
+// time limit.
 func (t *table) sumAs(total amount, class string) amount {
 	minutes := sum(t.rows, class)
 	if minutes == 0 {

@@ -10,61 +10,74 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Worksheet holds the cells of an annex, and says what each row and column is.
+// Worksheet is an editable copy of an annex (a document with tables of procedure steps). It holds the original cells,
+// together with the importer's guess at what each row and column means. The user corrects wrong guesses in the
+// worksheet, and then imports the worksheet instead of the annex.
 type Worksheet struct {
-	// Rows begins with the actors. The rows of the annex follow, with a row of KindColumns directly under each heading.
+	// Rows begins with the rows of [KindActor]. The rows of the annex follow, with a row of [KindColumns] directly
+	// below each heading.
 	Rows []Row
 }
 
-// Row is a row of a [Worksheet]: its marks, and then the cells of the annex.
+// Row is one row of a [Worksheet]. Cells holds text from the imported document. The fields from Kind to IsChecked,
+// called marks, say how to interpret that text, and the user can correct them.
+//
+// An actor is a text that says who performs a step, such as "Chair of the commune". The importer adds an actor row
+// ([KindActor]) for each actor, to map it to an office and a role.
 type Row struct {
-	// Line is the row's line in the annex, from 1, or 0 in a row that the officer added. For an actor it is that of
-	// its first use. In a workbook a line is a row of the sheet, and in a Word file a paragraph or a row of a table.
+	// Line is the position in the imported document, counted from 1: a spreadsheet row, or a paragraph or table row in
+	// Word. It is 0 if the user added the row. An actor row has the line of the first step that uses the actor.
 	Line int
-	// Key is a hash of the words and times that were published, without the row's number. It stays when the cells are
-	// corrected, and is "" in a row that the annex does not have.
+	// Key is a hash of the row's original words and time limits, without its number. It does not change when Cells is
+	// corrected, so a later import can recognise the row. It is "" for a row that is not in the document.
 	Key string
-	// Kind says what the row is. If it is "", [Read] guesses it.
+	// Kind says what the row is, such as a title or a step. If Kind is "", [Read] guesses it.
 	Kind Kind
-	// At is the office of an actor: "commune", a name such as "thue", or "" for the procedure's own. In a step it is an
-	// exception from the step's actor. In a title it names the own office of a province's procedure.
+	// At is an office: "commune", a name such as "thue" (tax office), or "" for the office that runs the procedure. An
+	// actor row sets the office for all steps of that actor, and a step can override it. In a title row, At names the
+	// office that runs a provincial procedure.
 	At string
-	// Owner is the role of an actor in its office, or in a step an exception from that. In a wait it is "applicant" or
-	// "date".
+	// Owner is a role within the office. An actor row sets it, and a step can override it. In a wait, Owner is
+	// "applicant" or "date".
 	Owner string
-	// Decides marks the one step of a procedure before which no result leaves.
+	// Decides marks the one step that signs the final result. No result can be handed over before this step.
 	Decides bool
-	// Issues is the title of the intermediate result that a step gives the applicant, or "".
+	// Issues is the title of an intermediate document that the step gives to the applicant, or "".
 	Issues string
-	// IsChecked accepts the row as it stands, which closes its doubts.
+	// IsChecked means that the user accepts the row as it is. This answers the questions about the row.
 	IsChecked bool
-	// Question has the open questions about the row. [Read] sets it, and never reads it.
+	// Question holds the open questions about the row. [Read] sets it, and ignores its previous value.
 	Question string
-	// Cells are those of the annex. A row of KindColumns has their meanings, and an actor has its words in the first.
+	// Cells holds the document's cells. In a row of [KindColumns], it holds the meaning of each column. In an actor
+	// row, Cells[0] is the text that names who acts.
 	Cells []string
 }
 
-// Kind says what a [Row] is.
+// Kind classifies a [Row] of a worksheet, for example as a title, a step or a note.
 type Kind string
 
-// The kinds of row. The import adds the rows of the last two.
+// The kinds of row in a [Worksheet]. Rows of KindColumns and KindActor are added by the importer. The other kinds
+// classify the rows of the imported document.
 const (
-	KindTitle       Kind = "title"       // begins a procedure, or one of its cases
-	KindHeading     Kind = "heading"     // names the columns of the rows below it
-	KindPhase       Kind = "phase"       // heads some steps, and has no time beyond theirs
-	KindStep        Kind = "step"        // somebody's work
-	KindAlternative Kind = "alternative" // is done instead of the step above it
-	KindWait        Kind = "wait"        // time outside the total, in which no office works
-	KindTotal       Kind = "total"       // states the time of a procedure, or of a part
+	KindTitle       Kind = "title"       // begins a procedure, or a variant of a procedure
+	KindHeading     Kind = "heading"     // holds the column headings for the rows below it
+	KindPhase       Kind = "phase"       // introduces a group of steps, and adds no time of its own
+	KindStep        Kind = "step"        // a task that somebody performs
+	KindAlternative Kind = "alternative" // a task that is performed instead of the step above it
+	KindWait        Kind = "wait"        // a waiting period that does not count towards the total time
+	KindTotal       Kind = "total"       // states the total time of a procedure, or of a part of it
 	KindNote        Kind = "note"        // any other text
-	KindColumns     Kind = "columns"     // gives each column of the heading above it a meaning
-	KindActor       Kind = "actor"       // gives the office and the role for one wording of who acts
+	KindColumns     Kind = "columns"     // gives the meaning of each column of the heading above it
+	KindActor       Kind = "actor"       // maps a text that names who acts to an office and a role
 )
 
-// Kinds lists the kinds that a row of the annex can have.
+// Kinds lists the kinds that a row from the imported document can have. It omits [KindColumns] and [KindActor], whose
+// rows the importer adds.
 var Kinds = []Kind{KindTitle, KindHeading, KindPhase, KindStep, KindAlternative, KindWait, KindTotal, KindNote}
 
-// The meanings of a column. The times of a class of districts have MeansTime, a colon and the name of the class.
+// Values for the cells in a row of [KindColumns]. They say what each column of a table contains: the step's number, its
+// description (duty), who performs it (actor), its time limit, or nothing to import. A column of time limits for one
+// class of districts is marked with the name of the class, as in "time:remote".
 const (
 	MeansNumber  = "number"
 	MeansDuty    = "duty"
@@ -73,19 +86,20 @@ const (
 	MeansNothing = "-"
 )
 
-// The owners of a wait.
+// Values of [Row.Owner] in a row of [KindWait]. They say what the case waits for.
 const (
 	forApplicant = string(procedure.WaitsForApplicant)
 	forDate      = string(procedure.WaitsForDate)
 )
 
-// markColumns are the names of the columns before those of the annex.
+// markColumns lists the names of the columns that a worksheet file has before the cells of the imported document. They
+// correspond to the fields of [Row].
 var markColumns = []string{"line", "key", "kind", "at", "owner", "decides", "issues", "checked", "question"}
 
-// tick is the text of a mark that is set.
+// tick is the text for true in the worksheet's "decides" and "checked" columns.
 const tick = "x"
 
-// cell returns the text in a column of the annex, or "" if the row is shorter.
+// cell returns r.Cells[column], or "" if the row has too few cells.
 func (r *Row) cell(column int) string {
 	if column >= len(r.Cells) {
 		return ""
@@ -93,12 +107,13 @@ func (r *Row) cell(column int) string {
 	return r.Cells[column]
 }
 
-// filled returns the cells that have a text.
+// filled returns the row's non-empty cells.
 func (r *Row) filled() []string {
 	return slices.DeleteFunc(slices.Clone(r.Cells), func(text string) bool { return text == "" })
 }
 
-// Records returns the worksheet as rows of text, all of one width. The first has the names of the columns.
+// Records returns the worksheet as rows of text, all of the same length. The first record holds the column names. Each
+// further record holds the fields of one [Row], ending with its Cells.
 func (w *Worksheet) Records() [][]string {
 	width := 0
 	for _, r := range w.Rows {
@@ -118,17 +133,19 @@ func (w *Worksheet) Records() [][]string {
 	return records
 }
 
-// ParseWorksheet is the inverse of [Worksheet.Records]. It skips the first record, those that have neither a kind nor
-// a cell of the annex, and the doubts. It refuses too many records. Any other error names the cell at fault as a
-// spreadsheet does, in which records[0] is row 1.
+// ParseWorksheet parses records in the format that [Worksheet.Records] returns. It skips the first record, which holds
+// the column names, and any record that has neither a kind nor cells. It ignores the column of questions.
+//
+// It returns an error if there are too many records or a cell is invalid. The error identifies an invalid cell as a
+// spreadsheet does, such as "C7", where records[0] is row 1.
 func ParseWorksheet(records [][]string) (*Worksheet, error) {
 	if len(records) > maxRows {
 		return nil, officefile.ErrLarge
 	}
 
 	sheet := &Worksheet{}
-	stepRow := 0     // the spreadsheet's row of the last step so far, in the current procedure
-	decidingRow := 0 // and that of its deciding step
+	stepRow := 0     // the spreadsheet row of the current procedure's most recent step
+	decidingRow := 0 // the spreadsheet row of the current procedure's deciding step
 	for i := 1; i < len(records); i++ {
 		parser := newRowParser(records[i], i+1)
 		parsed := parser.row()
@@ -137,11 +154,11 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 			stepRow = parser.number
 		}
 
-		// The mark of an alternative counts as that of its step, so both may have one. In a row of another kind it
-		// decides nothing.
+		// Only one step of a procedure may be marked as deciding (signing the result). The mark on an alternative row
+		// counts for the step above it, so marking both is not an error. The mark has no effect on other kinds of row.
 		decides := parsed.Decides && (parsed.Kind == KindStep || parsed.Kind == KindAlternative)
 		switch {
-		case parsed.Kind == KindTitle, parsed.Kind == "": // a row without a kind may turn out to be a title
+		case parsed.Kind == KindTitle, parsed.Kind == "": // a row without a kind may later be recognised as a title
 			stepRow = 0
 			decidingRow = 0
 		case decides && decidingRow != 0 && decidingRow != stepRow:
@@ -160,12 +177,12 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 	return sheet, nil
 }
 
-// rowParser reads one record of a worksheet.
+// rowParser parses and validates one record of a worksheet file.
 type rowParser struct {
-	number int      // of the row in a spreadsheet
-	marks  []string // one for each of markColumns
-	cells  []string // of the annex, up to the last that has a text
-	err    error    // about the first cell that was refused
+	number int      // the row number that a spreadsheet program shows
+	marks  []string // the leading cells, one for each of markColumns
+	cells  []string // the remaining cells, without trailing empty cells
+	err    error    // describes the first invalid cell, or is nil
 }
 
 func newRowParser(record []string, number int) *rowParser {
@@ -180,7 +197,7 @@ func newRowParser(record []string, number int) *rowParser {
 	return &rowParser{number: number, marks: texts[:len(markColumns)], cells: trimCells(texts[len(markColumns):])}
 }
 
-// trimCells returns the cells without the empty ones at the end.
+// trimCells returns cells without its trailing empty strings.
 func trimCells(cells []string) []string {
 	for len(cells) > 0 && cells[len(cells)-1] == "" {
 		cells = cells[:len(cells)-1]
@@ -188,7 +205,7 @@ func trimCells(cells []string) []string {
 	return cells
 }
 
-// row returns the record as a row. If it is not valid, p.err says why.
+// row converts the record to a [Row]. If a cell is invalid, the method sets p.err, which the caller must check.
 func (p *rowParser) row() Row {
 	parsed := Row{
 		Line:      p.line(),
@@ -216,10 +233,10 @@ func (p *rowParser) row() Row {
 	return parsed
 }
 
-// mark returns the text in one of markColumns.
+// mark returns the record's cell in the named column, which must be one of markColumns.
 func (p *rowParser) mark(column string) string { return p.marks[slices.Index(markColumns, column)] }
 
-// excerpt returns a mark for a message.
+// excerpt returns the record's cell in the named column, shortened for an error message.
 func (p *rowParser) excerpt(column string) string { return shorten(p.mark(column), 60) }
 
 func (p *rowParser) line() int {
@@ -241,8 +258,11 @@ func (p *rowParser) isTicked(column string) bool {
 	return isTicked
 }
 
-// checkOwner refuses an owner that a row of the kind cannot have. A kind that uses no owner tolerates both sorts, so
-// that the officer can turn a step or a wait into a note by changing one cell.
+// checkOwner validates a row's "owner" cell, and records any error in p.err. For a step, the cell holds a role such as
+// "officer". For a waiting period, it says what ends the wait: "applicant" or "date". The cell may always be empty.
+//
+// Rows that ignore the cell, such as notes, accept any of these values. The user can therefore turn a step or a wait
+// into a note without clearing the cell.
 func (p *rowParser) checkOwner(kind Kind, owner string) {
 	isOfWait := owner == forApplicant || owner == forDate
 	needsRole := kind == KindStep || kind == KindAlternative || kind == KindActor
@@ -256,7 +276,8 @@ func (p *rowParser) checkOwner(kind Kind, owner string) {
 	}
 }
 
-// checkMeanings refuses an unknown meaning in a row of KindColumns, and a second column for the same times.
+// checkMeanings validates a row of [KindColumns], whose cells say what each column of a table contains. It records an
+// error in p.err if a value is unknown, or if two columns claim to hold the same time limits.
 func (p *rowParser) checkMeanings() {
 	plain := []string{"", MeansNumber, MeansDuty, MeansActor, MeansTime, MeansNothing}
 	for i, meaning := range p.cells {
@@ -275,12 +296,13 @@ func (p *rowParser) checkMeanings() {
 	}
 }
 
-// refuse records what is wrong in one of markColumns.
+// refuse records an error about the cell in the named column, which must be one of markColumns.
 func (p *rowParser) refuse(column string, why i18n.Text) {
 	p.refuseAt(slices.Index(markColumns, column), why)
 }
 
-// refuseAt records what is wrong in a column of the record, which is counted from 0.
+// refuseAt sets p.err to an error about the cell in the given column, counted from 0. The error names the cell as a
+// spreadsheet does, such as "C7". Only the first error is kept.
 func (p *rowParser) refuseAt(column int, why i18n.Text) {
 	if p.err != nil {
 		return
@@ -293,7 +315,8 @@ func (p *rowParser) refuseAt(column int, why i18n.Text) {
 	p.err = i18n.NewError("cell %s of the worksheet: %v", letters+strconv.Itoa(p.number), why)
 }
 
-// classOf reports whether a meaning is that of times, and returns their class, which is ordinary for MeansTime.
+// classOf reports whether a column meaning denotes time limits, and returns the class of districts to which the limits
+// apply. For example, "time:remote" gives the class "remote", and "time" gives the default class [ordinary].
 func classOf(meaning string) (class string, isTime bool) {
 	if meaning == MeansTime {
 		return ordinary, true
@@ -301,18 +324,21 @@ func classOf(meaning string) (class string, isTime bool) {
 	return strings.CutPrefix(meaning, MeansTime+":")
 }
 
-// nameForm matches a name of the procedure language.
+// nameForm matches an identifier in a procedure file, such as "kinh_te".
 var nameForm = pattern(`^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$`)
 
-// maxNameLength leaves room for a rank and "@" within the 64 letters of a role.
+// maxNameLength is the maximum length of the name of an office, a division or a class of districts. It keeps a role
+// such as "officer@NAME" within the limit of 64 characters.
 const maxNameLength = 56
 
-// isName reports whether a text can name an office, a division or a class.
+// isName reports whether text is a valid identifier for an office, a division or a class of districts. Ranks such as
+// "officer" are reserved.
 func isName(text string) bool {
 	return len(text) <= maxNameLength && nameForm().MatchString(text) && !procedure.IsRank(text)
 }
 
-// isRole reports whether a text is the desk, a rank, or a rank in a division.
+// isRole reports whether text is a valid role: "one_stop" (the front desk), a rank such as "officer", or a rank and a
+// division such as "officer@kinh_te".
 func isRole(text string) bool {
 	rank, division, hasDivision := strings.Cut(text, "@")
 	if hasDivision {

@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// workbook returns the worksheet as an .xlsx file. In any language but Vietnamese it has the English words.
+// workbook returns the worksheet as an .xlsx file for the user to edit, with colours and drop-down lists. Its headings
+// and keywords are in Vietnamese if lang is Vietnamese, and otherwise in English.
 func (w *Worksheet) workbook(lang i18n.Lang) ([]byte, error) {
 	translate := glossary.english
 	if lang.Known() == i18n.VI {
@@ -19,12 +20,14 @@ func (w *Worksheet) workbook(lang i18n.Lang) ([]byte, error) {
 
 	records := w.Records()
 	sheet := render.TextSheet{Name: translate(sheetWords, "worksheet"), Columns: w.markLayout(translate)}
-	// The annex's own columns follow those of the marks. A row of KindColumns offers the meanings in each of them.
+	// Add the columns of the imported document. In a row of KindColumns, each of these columns offers a drop-down list
+	// of meanings.
 	meanings := translateAll(w.meaningChoices(), meaningWords, translate)
 	for column := range len(records[0]) - len(markColumns) {
 		sheet.Columns = append(sheet.Columns, render.TextColumn{
-			Width:      w.columnWidth(column),
-			StopsSpans: w.hasTimesIn(column), // a wait or a note may need a time
+			Width: w.columnWidth(column),
+			// Never merge over a time cell, because the user may need to enter a time for a wait or a note.
+			StopsSpans: w.hasTimesIn(column),
 			RowChoices: meanings,
 		})
 	}
@@ -42,14 +45,16 @@ func (w *Worksheet) workbook(lang i18n.Lang) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// markLayout returns the columns of markColumns, in which a row is classified, with their widths and choices.
+// markLayout returns the titles, widths and drop-down lists for the first columns of the .xlsx worksheet, which
+// [markColumns] lists. In these columns the user says what each row is, and who performs it. The translate function
+// puts a keyword into the worksheet's language.
 func (w *Worksheet) markLayout(translate func(glossary, string) string) []render.TextColumn {
 	var kinds []string
 	for _, kind := range slices.Concat(Kinds, []Kind{KindColumns, KindActor}) {
 		kinds = append(kinds, string(kind))
 	}
 
-	// The officer may name another office or division, so those lists only suggest.
+	// These two lists are only suggestions, because the user may enter another office or division.
 	offices := []string{commune}
 	owners := []string{
 		desk, procedure.RankOfficer, procedure.RankHead, procedure.RankSigner, procedure.RankClerk, forApplicant, forDate,
@@ -61,7 +66,7 @@ func (w *Worksheet) markLayout(translate func(glossary, string) string) []render
 
 	layouts := map[string]render.TextColumn{
 		"line":     {Width: 6},
-		"key":      {Width: 14, IsHidden: true}, // it means nothing to a person
+		"key":      {Width: 14, IsHidden: true}, // a hash is of no use to the user
 		"kind":     {Width: 17, Choices: translateAll(kinds, kindWords, translate), IsClosed: true},
 		"at":       {Width: 16, Choices: translateAll(offices, officeWords, translate)},
 		"owner":    {Width: 21, Choices: translateAll(owners, ownerWords, translate)},
@@ -79,7 +84,8 @@ func (w *Worksheet) markLayout(translate func(glossary, string) string) []render
 	return columns
 }
 
-// meaningChoices returns the usual meanings of a column, and the others that the worksheet has.
+// meaningChoices returns the drop-down list from which the user chooses what a column contains, such as "duty" or
+// "time". The list has the standard values, followed by the other values that the worksheet already uses.
 func (w *Worksheet) meaningChoices() []string {
 	meanings := []string{MeansNumber, MeansDuty, MeansActor, MeansTime, MeansTime + ":remote", MeansNothing}
 	for _, r := range w.Rows {
@@ -93,7 +99,8 @@ func (w *Worksheet) meaningChoices() []string {
 	return meanings
 }
 
-// addChoice adds a choice to a list, unless it is empty or there already, or the list is longer than anybody reads.
+// addChoice appends a choice to a drop-down list, and returns the list. It skips an empty or duplicate choice. It also
+// stops at 30 choices, to keep the list readable.
 func addChoice(choices []string, choice string) []string {
 	const most = 30
 	if choice == "" || len(choices) >= most || slices.Contains(choices, choice) {
@@ -102,7 +109,6 @@ func addChoice(choices []string, choice string) []string {
 	return append(choices, choice)
 }
 
-// translateAll returns the words as translate gives them.
 func translateAll(words []string, g glossary, translate func(glossary, string) string) []string {
 	translated := make([]string, len(words))
 	for i, word := range words {
@@ -111,8 +117,9 @@ func translateAll(words []string, g glossary, translate func(glossary, string) s
 	return translated
 }
 
-// columnWidth returns the width of one of the annex's columns, in characters. It follows the average text of the steps,
-// within limits. Other rows do not count, because their text can span columns.
+// columnWidth returns the display width, in characters, for one column of the imported document. The width is based on
+// the average length of that column's text in the step rows. Other rows are ignored, because their text can span
+// several columns.
 func (w *Worksheet) columnWidth(column int) int {
 	const least, most = 12, 48
 	var steps, letters int
@@ -123,14 +130,15 @@ func (w *Worksheet) columnWidth(column int) int {
 		}
 	}
 
-	if steps == 0 { // no heading was found, and any column may have sentences
+	if steps == 0 { // no step was recognised, so any column may hold long text
 		return most * 2 / 3
 	}
 	average := letters / steps
 	return min(max(average*5/4, least), most)
 }
 
-// hasTimesIn reports whether one of the annex's columns has times under any heading.
+// hasTimesIn reports whether any table in the worksheet uses the given column for time limits. The column is an index
+// into Row.Cells.
 func (w *Worksheet) hasTimesIn(column int) bool {
 	return slices.ContainsFunc(w.Rows, func(r Row) bool {
 		_, isTime := classOf(r.cell(column))
@@ -138,8 +146,8 @@ func (w *Worksheet) hasTimesIn(column int) bool {
 	})
 }
 
-// rowLayout returns a row with the look of its kind. A row with an open question is yellow whatever its kind, so that
-// the officer finds it.
+// rowLayout returns a row of the .xlsx worksheet with the given cells, styled according to r.Kind. A row with an open
+// question is always yellow, so that the user can find it.
 func rowLayout(r Row, cells []string) render.TextRow {
 	layout := render.TextRow{Cells: cells}
 	switch r.Kind {
@@ -149,7 +157,7 @@ func rowLayout(r Row, cells []string) render.TextRow {
 	case KindHeading:
 		layout.IsBold = true
 		layout.Tint = render.TintGrey
-	case KindColumns: // the officer chooses the meaning of each column here
+	case KindColumns: // the user chooses the meaning of each column here
 		layout.HasChoices = true
 		layout.Tint = render.TintGrey
 	case KindPhase, KindTotal:
@@ -159,8 +167,8 @@ func rowLayout(r Row, cells []string) render.TextRow {
 		layout.Tint = render.TintYellow
 	}
 
-	// In these rows each cell has the meaning of its column, and an empty one may have to be filled in. In the others,
-	// a long text may be merged with the empty cells after it.
+	// Do not merge cells in these kinds of row, because the user may have to fill in an empty cell. In other rows, a
+	// long text may be merged with the empty cells after it.
 	isTabular := slices.Contains([]Kind{KindStep, KindAlternative, KindHeading, KindColumns}, r.Kind)
 	if !isTabular {
 		layout.SpansFrom = len(markColumns)

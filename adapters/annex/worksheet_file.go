@@ -16,33 +16,34 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// File returns the worksheet as a file with the given name, which must end in .xlsx or .csv. [Read] reads either.
-// A workbook has its headings and choices in the language. A CSV file always has the English ones, because programs
-// edit it too. No cell of either is a formula.
+// File returns the worksheet as the contents of a file that the user can edit and [Read] can import. The extension of
+// name selects the format, and must be .xlsx or .csv.
+//
+// An .xlsx file has Vietnamese headings and keywords if lang is Vietnamese, and English ones otherwise. A CSV file
+// always has them in English, because scripts also edit it. Neither format contains formulas.
 func (w *Worksheet) File(name string, lang i18n.Lang) ([]byte, error) {
 	switch strings.ToLower(filepath.Ext(name)) {
 	case ".xlsx":
 		return w.workbook(lang)
 	case ".csv":
-		// Without a byte order mark, Excel does not take the text for UTF-8.
+		// Add a byte order mark, because otherwise Excel does not recognise the text as UTF-8.
 		return append([]byte("\ufeff"), w.csv()...), nil
 	}
 	return nil, i18n.NewError("the name of the worksheet must end in .xlsx or .csv")
 }
 
-// csv returns the worksheet as comma-separated values.
 func (w *Worksheet) csv() []byte {
 	var out bytes.Buffer
 	table := render.NewCSV(&out)
 	for _, record := range w.Records() {
-		_ = table.Write(record...) // a bytes.Buffer cannot fail
+		_ = table.Write(record...) // writing to a bytes.Buffer cannot fail
 	}
 	_ = table.Flush()
 	return out.Bytes()
 }
 
-// readWorksheet reads a file that [Worksheet.File] wrote, also after a spreadsheet program has saved it in another
-// format. It reports false if the first row is not that of a worksheet.
+// readWorksheet parses a file that was written by [Worksheet.File], even if a spreadsheet program has since saved it in
+// another format. The isWorksheet result is false if the file does not have a worksheet's header row.
 func readWorksheet(content []byte) (w *Worksheet, isWorksheet bool, err error) {
 	records, err := worksheetRecords(content)
 	if err != nil {
@@ -55,9 +56,10 @@ func readWorksheet(content []byte) (w *Worksheet, isWorksheet bool, err error) {
 	return w, true, err
 }
 
-// worksheetRecords returns the raw cells of a worksheet by row, or nil if the file is no worksheet.
+// worksheetRecords returns the rows of raw cells in a saved [Worksheet], which may be an office file or delimited text.
+// It returns nil and no error if the file does not have a worksheet's header row.
 func worksheetRecords(content []byte) ([][]string, error) {
-	if len(content) > MaxFile { // readBook checks this too, but a text file does not go through it
+	if len(content) > MaxFile { // readBook also checks the size, but is not called for text files
 		return nil, officefile.ErrLarge
 	}
 	if !isOfficeFile(content) {
@@ -68,7 +70,7 @@ func worksheetRecords(content []byte) ([][]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The officer may have added sheets of their own, also in front.
+	// Search all sheets, because the user may have inserted other sheets before the worksheet.
 	for _, sheet := range book.Sheets {
 		if len(sheet.Rows) > 0 && isWorksheetHeading(sheet.Rows[0].Cells) {
 			return sheetRecords(sheet)
@@ -77,8 +79,9 @@ func worksheetRecords(content []byte) ([][]string, error) {
 	return nil, nil
 }
 
-// isWorksheetHeading reports whether most of the nine headings are among the cells. It does not ask for all, so that
-// a worksheet with a deleted column gets an error, and is not taken for an annex.
+// isWorksheetHeading reports whether the cells are the header row of a saved [Worksheet]. More than half of the names
+// in [markColumns] must be present. It does not require all names, so that a worksheet with a deleted column is
+// reported as invalid instead of being imported as a new document.
 func isWorksheetHeading(cells []string) bool {
 	found := 0
 	for _, text := range cells[:min(len(cells), worksheetWidth)] {
@@ -89,18 +92,19 @@ func isWorksheetHeading(cells []string) bool {
 	return found > len(markColumns)/2
 }
 
-// worksheetWidth is the most columns that a worksheet has.
+// worksheetWidth is the maximum number of columns in a worksheet file.
 var worksheetWidth = len(markColumns) + maxColumns
 
-// sheetRecords returns the cells of a sheet, with an empty record for each empty row, so that an error can name its
-// cell. Unlike those of an annex, hidden rows are read: a filter must not drop steps.
+// sheetRecords returns the cells of a spreadsheet, with one record for each row. Empty rows get empty records, so that
+// error messages can give the right row number. Hidden rows are included, because a filter that the user left active
+// must not remove steps from a procedure.
 func sheetRecords(sheet officefile.Sheet) ([][]string, error) {
 	var records [][]string
 	for _, r := range sheet.Rows {
 		if r.Line > maxRows {
 			return nil, officefile.ErrLarge
 		}
-		if r.Line <= len(records) { // no spreadsheet program stores rows out of order
+		if r.Line <= len(records) { // spreadsheet programs always store rows in order
 			return nil, officefile.ErrDamaged
 		}
 
@@ -113,11 +117,11 @@ func sheetRecords(sheet officefile.Sheet) ([][]string, error) {
 	return records, nil
 }
 
-// storedFraction matches a number with more digits than a spreadsheet shows.
+// storedFraction matches a decimal number that has more digits than a spreadsheet program displays.
 var storedFraction = pattern(`^\d+\.\d{15,18}(?:E-\d)?$`)
 
-// roundStored returns a number as a spreadsheet shows it, and any other text unchanged. In a cell that has lost the
-// format of text, Excel stores 1.1 as 1.1000000000000001.
+// roundStored removes floating-point noise from the text of a spreadsheet cell. For example, Excel may store the step
+// number 1.1 as "1.1000000000000001", which roundStored turns back into "1.1". Any other text is returned unchanged.
 func roundStored(text string) string {
 	if !storedFraction().MatchString(text) {
 		return text
@@ -130,7 +134,8 @@ func roundStored(text string) string {
 	return strconv.FormatFloat(number, 'g', shownDigits, 64)
 }
 
-// textRecords returns the cells of a worksheet that was saved as text, or nil if the text is no worksheet.
+// textRecords returns the rows of cells in a [Worksheet] that was saved as delimited text. It returns nil and no error
+// if the first line is not a worksheet's header row.
 func textRecords(content []byte) ([][]string, error) {
 	separator, ok := worksheetSeparator(decodeText(content))
 	if !ok {
@@ -139,22 +144,24 @@ func textRecords(content []byte) ([][]string, error) {
 	return delimitedRecords(content, separator)
 }
 
-// delimitedRecords returns a record for each row of a sheet that a spreadsheet program has saved as text.
+// delimitedRecords parses CSV or similar text that a spreadsheet program has saved, and returns one record for each
+// row. Empty lines get empty records, so that the row numbers match the spreadsheet. It returns an error if the text is
+// too large, has a stray quotation mark, or lost Vietnamese letters when it was saved.
 func delimitedRecords(content []byte, separator rune) ([][]string, error) {
 	text := decodeText(content)
 	if err := checkTextSize(text); err != nil {
 		return nil, err
 	}
 
-	// Excel's plain "CSV" is in a code page, and has a question mark for each letter that the code page lacks. UTF-16
-	// is not valid UTF-8 either, but loses no letters. Its zero bytes tell it from a code page.
+	// Excel's plain "CSV" format uses a legacy code page, and writes "?" for each letter that the code page lacks.
+	// UTF-16 is also invalid as UTF-8 but loses no letters, so recognise it by its zero bytes.
 	isUTF16 := bytes.IndexByte(content, 0) >= 0
 	isCodePage := !isUTF16 && !utf8.Valid(content)
 	if isCodePage && lostLetter().MatchString(text) {
 		return nil, i18n.NewError("the worksheet lost Vietnamese letters when it was saved; save it as .xlsx or as CSV UTF-8")
 	}
 
-	// LazyQuotes stays off, because a stray quote could swallow the rows after it.
+	// Leave LazyQuotes off, because a stray quotation mark could swallow the rows after it.
 	reader := csv.NewReader(strings.NewReader(text))
 	reader.Comma = separator
 	reader.FieldsPerRecord = -1
@@ -167,26 +174,27 @@ func delimitedRecords(content []byte, separator rune) ([][]string, error) {
 			return records, nil
 		}
 
-		// The reader skips empty lines, but a spreadsheet shows them as rows, and an error must name the right one.
+		// Add a record for each empty line that the reader skipped, because a spreadsheet counts those lines as rows.
 		records = append(records, make([][]string, skipped)...)
-		if err != nil { // with a valid separator and rows of any length, only a quote can cause it
+		if err != nil { // with these settings, only a misplaced quotation mark causes an error
 			return nil, i18n.NewError("row %d of the worksheet has a quotation mark out of place", len(records)+1)
 		}
 		records = append(records, record)
 	}
 }
 
-// leadingEmptyLines counts the empty lines with which a text begins.
+// leadingEmptyLines returns the number of empty lines at the start of text.
 func leadingEmptyLines(text string) int {
 	end := len(text) - len(strings.TrimLeft(text, "\r\n"))
 	return strings.Count(text[:end], "\n")
 }
 
-// lostLetter matches a question mark inside a word.
+// lostLetter matches a question mark inside a word, which shows that a letter was lost when the file was saved.
 var lostLetter = pattern(`\pL\?\pL`)
 
-// worksheetSeparator returns the separator at which the first line splits into the heading of a worksheet. A
-// spreadsheet program chooses it by the regional settings.
+// worksheetSeparator detects whether a [Worksheet] that was saved as text uses commas, semicolons or tabs. Spreadsheet
+// programs choose the separator according to the regional settings. The function returns false if no separator splits
+// the first line into a worksheet's header row.
 func worksheetSeparator(text string) (separator rune, ok bool) {
 	firstLine, _, _ := strings.Cut(text[:min(len(text), maxCell)], "\n")
 	firstLine = strings.ReplaceAll(firstLine, `"`, "")
@@ -198,7 +206,8 @@ func worksheetSeparator(text string) (separator rune, ok bool) {
 	return 0, false
 }
 
-// parseRecords returns the worksheet that has the raw cells, in either language. It changes the records.
+// parseRecords validates and parses the raw cells of a saved [Worksheet]. The first record must be the header row.
+// Keywords may be in Vietnamese or English, and the function translates them to English in place.
 func parseRecords(records [][]string) (*Worksheet, error) {
 	if err := checkHeading(records[0]); err != nil {
 		return nil, err
@@ -209,7 +218,7 @@ func parseRecords(records [][]string) (*Worksheet, error) {
 		if err := budget.spend(record); err != nil {
 			return nil, err
 		}
-		// The kind says which words the other cells have, so it comes first.
+		// Translate the kind first, because translateMarks depends on it.
 		if len(record) > kindColumn {
 			record[kindColumn] = kindWords.english(record[kindColumn])
 			translateMarks(record[:min(len(record), worksheetWidth)], glossary.english)
@@ -218,7 +227,8 @@ func parseRecords(records [][]string) (*Worksheet, error) {
 	return ParseWorksheet(records)
 }
 
-// checkHeading returns an error unless the nine columns are in their places.
+// checkHeading returns an error unless a worksheet's header row begins with the names in [markColumns], in order. The
+// names may be in Vietnamese or English.
 func checkHeading(cells []string) error {
 	for i, name := range markColumns {
 		if i >= len(cells) || headingWords.english(cells[i]) != name {

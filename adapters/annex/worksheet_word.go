@@ -2,17 +2,18 @@ package annex
 
 import "strings"
 
-// The indexes in markColumns of the columns that have words of a glossary.
+// The indexes in markColumns of the columns whose values are translated between English and Vietnamese.
 const (
 	kindColumn  = 2
 	atColumn    = 3
 	ownerColumn = 4
 )
 
-// glossary gives the Vietnamese for the English words that one part of a worksheet may have.
+// glossary maps the English keywords in one part of a worksheet file to their Vietnamese equivalents.
 //
-// The words are not in the catalogue of translations, because they are a file format: a worksheet must stay readable
-// when a translation changes. Each has an accent, so none can be the name of an office or a role.
+// These keywords are part of the file format, so they are not among the program's ordinary translations. A saved
+// worksheet must stay readable when a translation is reworded. Every Vietnamese keyword has an accent, so it cannot be
+// confused with the ASCII name of an office or a role.
 type glossary map[string]string
 
 //i18n:keep stored
@@ -35,7 +36,8 @@ var (
 	}
 )
 
-// vietnamese translates a cell. What the glossary lacks stays as it is.
+// vietnamese translates the English keyword in a worksheet cell into Vietnamese. In a cell such as "officer@kinh_te" or
+// "time:remote", only the first word is translated. A cell without a known keyword is returned unchanged.
 func (g glossary) vietnamese(cell string) string {
 	word, rest := cutQualifier(cell)
 	if translation, ok := g[word]; ok {
@@ -44,8 +46,9 @@ func (g glossary) vietnamese(cell string) string {
 	return cell
 }
 
-// english returns a cell in English, whichever language it is in. It ignores stray spaces, and the capitals that a
-// spreadsheet program may add as one types. What the glossary lacks stays as it is.
+// english returns a cell with its Vietnamese or English keyword replaced by the canonical English keyword. It keeps any
+// suffix such as "@kinh_te". It ignores stray spaces and letter case, because spreadsheet programs may capitalise what
+// the user types. A cell without a known keyword is returned unchanged.
 func (g glossary) english(cell string) string {
 	word, rest := cutQualifier(cleanCell(cell))
 	for english, vietnamese := range g {
@@ -56,7 +59,8 @@ func (g glossary) english(cell string) string {
 	return cell
 }
 
-// cutQualifier splits "officer@kinh_te" or "time:remote" before the sign. What follows is a name, in no language.
+// cutQualifier splits a cell into its keyword and a suffix that must not be translated. For example, "officer@kinh_te"
+// gives "officer" and "@kinh_te", and "time:remote" gives "time" and ":remote".
 func cutQualifier(cell string) (word, rest string) {
 	if i := strings.IndexAny(cell, "@:"); i >= 0 {
 		return cell[:i], cell[i:]
@@ -64,8 +68,9 @@ func cutQualifier(cell string) (word, rest string) {
 	return cell, ""
 }
 
-// translateMarks translates the office and the owner of a record whose kind is in English, and the meanings if it is a
-// columns row. The annex's own text is never translated.
+// translateMarks translates the keywords in one record of a worksheet file, in place. It translates the office and
+// owner cells, and the column meanings in a row of [KindColumns]. It never changes text from the imported document. The
+// record's kind cell must be in English.
 func translateMarks(record []string, translate func(glossary, string) string) {
 	for i, cell := range record {
 		switch {

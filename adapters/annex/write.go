@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// file returns the plan in the short form, as the first version of a procedure.
+// file generates the YAML file for version 1 of the procedure, under the given name. The file uses the short form of
+// the procedure language, which lists steps instead of states and transitions.
 func (p *outline) file(name string, opts *Options) []byte {
 	file := &procedureFile{plan: p}
 	file.header(name, p.fullTitle(), p.level, p.codes())
@@ -28,7 +29,7 @@ func (p *outline) file(name string, opts *Options) []byte {
 	return file.text.Bytes()
 }
 
-// procedureFile is the YAML of a procedure while it is being written.
+// procedureFile builds the YAML text of a procedure file, line by line.
 type procedureFile struct {
 	plan *outline
 	text bytes.Buffer
@@ -36,7 +37,8 @@ type procedureFile struct {
 
 func (f *procedureFile) line(format string, args ...any) { fmt.Fprintf(&f.text, format+"\n", args...) }
 
-// quote returns a text as a YAML string. A bar would divide it into two languages.
+// quote returns s as a quoted YAML string. It replaces "|" with "/", because procedure files use "|" to separate the
+// Vietnamese and English versions of a text.
 func quote(s string) string { return strconv.Quote(strings.ReplaceAll(s, "|", "/")) }
 
 func (f *procedureFile) header(name, title, level string, codes []string) {
@@ -48,13 +50,14 @@ func (f *procedureFile) header(name, title, level string, codes []string) {
 	f.line("title: %s", quote(title))
 }
 
-// legal writes the decision and its date.
+// legal writes the "legal" section of the file. The section cites the official decision that published the procedure,
+// and gives the date on which the procedure takes effect.
 func (f *procedureFile) legal(opts *Options) {
 	f.line("legal:")
 	if opts.Decision != "" {
 		f.line("  decision: %s", quote(opts.Decision))
 	} else {
-		// A procedure without a legal source does not compile, so a placeholder stands in for the decision.
+		// Write a placeholder, because a procedure without a legal source does not compile.
 		f.line("  basis: [%s]", quote(source.UnnamedDecision))
 	}
 	if opts.From != 0 {
@@ -62,7 +65,9 @@ func (f *procedureFile) legal(opts *Options) {
 	}
 }
 
-// totals writes the template, the total, and the classes with their totals.
+// totals writes the name of the template that the procedure follows, and the procedure's total time limit. If classes
+// of districts, such as remote districts, have their own totals, it also writes those totals and declares the classes.
+// The first element of f.plan.balances holds the default total, and each further element holds the total for one class.
 func (f *procedureFile) totals() {
 	f.line("follows: one-stop-3")
 	f.line("within: %s", quote(f.plan.within(f.plan.balances[0])))
@@ -81,14 +86,19 @@ func (f *procedureFile) totals() {
 	}
 }
 
-// within returns the total of a class, with its cut-off.
+// within formats a procedure's total time limit for the "within" key of its file. It uses the total that the table
+// states, or else the sum of the steps; the balance holds both. It appends the table's daily cut-off time, such as
+// 15:00, if there is one.
 func (p *outline) within(b balance) string {
 	within, _ := withCutOff(b.binding(), p.totalRow.times[b.class])
 	return within
 }
 
-// fields writes the fields of the opening. The template supplies the applicant's name only to a file without fields, so
-// the first field that somebody adds would remove it.
+// fields declares the data fields that are entered when a case is opened. They are the applicant's name and, if
+// needsPlace is true, the commune that the case concerns.
+//
+// A procedure file that declares no fields gets applicant_name automatically. That field is declared here anyway,
+// because otherwise it would disappear as soon as somebody added another field.
 //
 //i18n:keep stored
 func (f *procedureFile) fields(needsPlace bool) {
@@ -101,11 +111,12 @@ func (f *procedureFile) fields(needsPlace bool) {
 	f.line("needs: [%s]", needs)
 }
 
-// declarations writes the fields, the other offices and the intermediate results.
+// declarations writes the sections that declare the procedure's data fields, the outside offices that perform steps,
+// and the intermediate documents that steps issue.
 func (f *procedureFile) declarations() {
-	// The field place names the commune that a province's case concerns. It is needed if that commune does a step, or
-	// if the total depends on its class: balances has the ordinary total, and then one for each class of districts. A
-	// commune's procedure has the classes of its own district, and needs no field for them.
+	// In a provincial procedure, the field "place" says which commune a case concerns. It is needed if that commune
+	// performs a step, or if the total time depends on the commune's class, such as "remote". The latter is so if
+	// balances holds more than the default total. A procedure that a commune runs needs no such field.
 	hasClasses := f.plan.level == province && len(f.plan.balances) > 1
 	f.fields(hasClasses || slices.ContainsFunc(f.plan.states, func(s *state) bool { return s.at == place }))
 
@@ -119,7 +130,7 @@ func (f *procedureFile) declarations() {
 	var declared []string
 	for _, s := range f.plan.states {
 		name := s.document
-		// A step may issue no intermediate result, and several may issue the same one.
+		// Many steps issue no document, and several steps may issue the same document.
 		if name == "" || slices.Contains(declared, name) {
 			continue
 		}
@@ -131,13 +142,13 @@ func (f *procedureFile) declarations() {
 	}
 }
 
-// state writes one entry under "steps:".
+// state writes the YAML for one step or waiting period in the "steps" section.
 func (f *procedureFile) state(step *state) {
 	f.line("  %s:", step.name)
 	f.word("owner", step.owner)
 	f.word("waits_for", step.waitsFor())
 	f.quoted("written", step.written())
-	if step.row().Decides { // no result leaves before this step
+	if step.row().Decides { // this step signs the final result
 		f.word("decides", "true")
 		f.word("not_by", f.plan.examinerBefore(step))
 	}
@@ -145,12 +156,12 @@ func (f *procedureFile) state(step *state) {
 	f.word("issues", step.document)
 
 	f.quoted("within", step.within)
-	if step.pauses { // it has a limit, but the total does not count its time
+	if step.pauses { // the step has a limit, but its time does not count towards the total
 		f.word("pauses", "true")
 	}
 	f.classLimits(step)
 
-	// The title is the duty, shortened and without its number. It is left out if it equals the duty, its default.
+	// Use the shortened description as the title. Omit the title if it equals the description, which is its default.
 	duty := step.duty()
 	if title := shorten(unnumbered(duty), 60); title != duty {
 		f.quoted("title", title)
@@ -158,14 +169,14 @@ func (f *procedureFile) state(step *state) {
 	f.quoted("duty", duty)
 }
 
-// word writes a key of a step with a value that needs no quotes, unless that is "".
+// word writes one key of a step, with a value that needs no quoting. It writes nothing if the value is "".
 func (f *procedureFile) word(key, value string) {
 	if value != "" {
 		f.line("    %s: %s", key, value)
 	}
 }
 
-// quoted is like word, for any text.
+// quoted writes one key of a step, with the text as a quoted string. It writes nothing if the text is "".
 func (f *procedureFile) quoted(key, text string) {
 	if text != "" {
 		f.word(key, quote(text))

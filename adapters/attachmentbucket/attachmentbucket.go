@@ -1,14 +1,17 @@
-// Package attachmentbucket stores the attachments of cases in a bucket of an S3-compatible server. It implements
-// [store.Attachments], for engine.Config.Attachments:
+// Package attachmentbucket stores the files that are attached to cases in a bucket on an S3-compatible server. The
+// motcua command uses it for an s3:// location, and a program that embeds the engine can assign a [Bucket] to
+// engine.Config.Attachments:
 //
 //	attachments, err := attachmentbucket.New("s3://motcua/province?endpoint=https://s3.example", os.Getenv)
 //
 // Any number of machines and databases may share the bucket. The server must be strongly consistent: every write must
 // be visible to all readers immediately.
 //
-// The key of an attachment, such as "3f/3fa9…", is its final path in package folder, so any tool can copy a
-// folder into a bucket and back. Until a case refers to the attachment, an empty object "new/3fa9…" marks it as
-// unattached. Content is never copied or moved, so it cannot reappear after it was erased.
+// An attachment has an object key such as "3f/3fa9…". Package folder stores attached files under the same paths, so any
+// tool can copy attachments between a folder and a bucket.
+//
+// A new upload is unattached until a case refers to it. During that time, an empty marker object "new/3fa9…" exists as
+// well. The content itself is never copied or moved, so it cannot reappear after it has been erased.
 //
 // The API of this package may change in any release.
 package attachmentbucket
@@ -37,33 +40,37 @@ import (
 
 var _ store.Attachments = (*Bucket)(nil)
 
-// Bucket holds the attachments under one prefix of a bucket, which must exist. It is safe for concurrent use. Its
-// methods report a failure of the server, wrong credentials and a missing bucket as [store.ErrUnavailable].
+// Bucket implements [store.Attachments] by storing files under one key prefix in an existing S3 bucket. It is safe for
+// concurrent use. Its methods return [store.ErrUnavailable] if the server fails, the credentials are wrong or the
+// bucket does not exist.
 type Bucket struct {
 	client *minio.Client
-	// writer never retries a request, because an abandoned attempt may still take effect, even after the attachment was
-	// erased. The upload fails instead, and content that arrives late stays unattached.
+	// writer is the client for uploads, and never retries. An attempt that has timed out can still reach the server
+	// later. If a retry had succeeded in the meantime, that late attempt could bring back an attachment that has since
+	// been erased. The upload fails instead, so no case refers to content that arrives late.
 	writer       *minio.Client
 	name, prefix string
-	exists       atomic.Bool // the bucket has been seen
+	exists       atomic.Bool // true once the bucket is known to exist
 }
 
-// The limits of a request. If the server does not answer, the request fails within a minute.
+// Retry and timeout settings for S3 requests. They make a request fail within a minute if the server does not respond.
+// An upload is tried once, with writeTimeout. Other requests are retried, with answerTimeout for each attempt.
 const (
 	attempts      = 3
 	answerTimeout = 10 * time.Second
 	writeTimeout  = 45 * time.Second
 )
 
-// New returns the attachments at an address of the form s3://bucket/prefix?endpoint=URL&region=NAME. It does not
-// connect to the server yet.
+// New returns a Bucket for an address of the form s3://bucket/prefix?endpoint=URL&region=NAME. It does not connect to
+// the server.
 //
-// getenv supplies the credentials: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN. If the address has
-// no endpoint, getenv supplies AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL, and if it has no region, AWS_REGION. There is
-// no default endpoint, because a forgotten setting must not send attachments abroad.
+// New calls getenv, which is usually [os.Getenv], to read the credentials from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY
+// and AWS_SESSION_TOKEN. If the address has no region, New reads AWS_REGION. If the address has no endpoint, New reads
+// AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL. There is no default endpoint, because a forgotten setting must not send
+// attachments to a server abroad.
 //
-// New fails if the address or the endpoint is invalid. The error is an [i18n.Error], and does not quote the address,
-// which may contain a secret.
+// New returns an [i18n.Error] if the address or the endpoint is invalid. The error does not quote the address, which
+// may contain a secret.
 func New(address string, getenv func(string) string) (*Bucket, error) {
 	location, ok := parseBucketAddress(address)
 	if !ok {
@@ -75,7 +82,8 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 	region := cmp.Or(query.Get("region"), getenv("AWS_REGION"))
 	query.Del("endpoint")
 	query.Del("region")
-	// Keys in the address, or a mistyped parameter, are refused so that nobody believes that they have taken effect.
+	// Reject credentials and unknown parameters in the address. Ignoring them would let the user believe that they took
+	// effect.
 	if location.User != nil || len(query) > 0 {
 		return nil, i18n.NewError("the S3 address accepts only the parameters endpoint and region; put the credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 	}
@@ -86,7 +94,8 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 		return nil, errNoServer
 	}
 
-	// The client connects to nothing yet, but checks the host name. Its error is replaced, because it may quote that.
+	// Creating a client validates the host name without connecting. Replace the error, because it may quote part of the
+	// address.
 	client, err := newClient(server, region, getenv, attempts, answerTimeout)
 	if err != nil {
 		return nil, errNoServer
@@ -98,7 +107,7 @@ func New(address string, getenv func(string) string) (*Bucket, error) {
 	return &Bucket{client: client, writer: writer, name: location.Host, prefix: strings.Trim(location.Path, "/")}, nil
 }
 
-// parseBucketAddress parses an s3:// URL, whose host must be the name of a bucket.
+// parseBucketAddress parses an s3:// URL. It returns false unless the host is a valid bucket name without a port.
 func parseBucketAddress(address string) (*url.URL, bool) {
 	u, err := url.Parse(address)
 	if err != nil {
@@ -107,7 +116,8 @@ func parseBucketAddress(address string) (*url.URL, bool) {
 	return u, u.Scheme == "s3" && s3utils.CheckValidBucketName(u.Hostname()) == nil && u.Port() == ""
 }
 
-// parseEndpoint parses the URL of a server, which must be HTTP or HTTPS, without credentials or a path.
+// parseEndpoint parses the URL of an S3 server. It returns false unless the URL uses HTTP or HTTPS and has neither
+// credentials nor a path.
 func parseEndpoint(endpoint string) (*url.URL, bool) {
 	u, err := url.Parse(endpoint)
 	if err != nil {
@@ -117,7 +127,8 @@ func parseEndpoint(endpoint string) (*url.URL, bool) {
 	return u, isWeb && u.User == nil && strings.Trim(u.Path, "/") == ""
 }
 
-// newClient returns a client that tries each request up to maxAttempts times, and waits timeout for each answer.
+// newClient returns an S3 client with the credentials that getenv supplies. The client tries each request up to
+// maxAttempts times. The timeout limits how long each attempt waits for the response headers.
 func newClient(
 	server *url.URL, region string, getenv func(string) string, maxAttempts int, timeout time.Duration,
 ) (*minio.Client, error) {
@@ -136,21 +147,21 @@ func newClient(
 	})
 }
 
-// contentKey returns the key of an attachment's content.
+// contentKey returns the key of the object that holds an attachment's content.
 func (b *Bucket) contentKey(name string) string { return path.Join(b.prefix, name[:2], name) }
 
-// markKey returns the key of the object that marks an attachment as unattached.
+// markKey returns the key of an attachment's marker, an empty object that exists until a case refers to the attachment.
 func (b *Bucket) markKey(name string) string { return path.Join(b.prefix, "new") + "/" + name }
 
-// Put implements [store.Attachments]. The content passes through a temporary file, because its key is known only after
-// all of it has been written.
+// Put implements [store.Attachments]. It stores a new upload. The write callback writes the content, and then returns
+// the attachment's name. The object key depends on that name, so Put first buffers the content in a temporary file.
 func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
 	file, err := os.CreateTemp("", "motcua-attachment-")
 	if err != nil {
 		return unavailable(err)
 	}
-	// Remove the file at once, so that not even a crash leaves it behind. Windows cannot remove an open file, so there
-	// it is removed after it has been closed.
+	// Unlink the file immediately, so that it is not left behind even after a crash. Windows cannot remove an open
+	// file, so there the file is removed after it is closed.
 	if err := os.Remove(file.Name()); err != nil {
 		defer os.Remove(file.Name())
 	}
@@ -158,9 +169,9 @@ func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error))
 
 	name, err := write(file)
 	if err != nil {
-		return err // it may be the uploader's fault, so it is not reported as an outage
+		return err // not ErrUnavailable, because the uploader may have caused the error
 	}
-	if err := store.CheckAttachmentName(name); err != nil { // the keys are built from it
+	if err := store.CheckAttachmentName(name); err != nil { // the name becomes part of the object keys
 		return err
 	}
 	info, err := file.Stat()
@@ -168,21 +179,23 @@ func (b *Bucket) Put(ctx context.Context, write func(io.Writer) (string, error))
 		return unavailable(err)
 	}
 
-	// The mark is written first, so that Unattached finds whatever an interrupted Put leaves behind.
+	// An empty marker object flags the upload as unattached. Write it first, so that Unattached can find anything that
+	// an interrupted Put leaves behind.
 	if err := b.put(ctx, b.markKey(name), strings.NewReader(""), 0); err != nil {
 		return err
 	}
 	return b.put(ctx, b.contentKey(name), io.NewSectionReader(file, 0, info.Size()), info.Size())
 }
 
-// put writes an object in one request, whose checksum the server verifies.
+// put uploads an object in a single request, with a checksum for the server to verify. It does not retry.
 func (b *Bucket) put(ctx context.Context, key string, content io.Reader, size int64) error {
 	options := minio.PutObjectOptions{DisableMultipart: true, SendContentMd5: true}
 	_, err := b.writer.PutObject(ctx, b.name, key, content, size, options)
 	return unavailable(err)
 }
 
-// Open implements [store.Attachments]. The content is fetched as it is read, for as long as ctx lasts.
+// Open implements [store.Attachments]. The content is downloaded as the caller reads it, so ctx must stay valid until
+// reading is finished.
 func (b *Bucket) Open(ctx context.Context, name string) (*store.Attachment, error) {
 	info, err := b.statContent(ctx, name)
 	if err != nil {
@@ -202,7 +215,8 @@ func (b *Bucket) Open(ctx context.Context, name string) (*store.Attachment, erro
 	return &store.Attachment{ReadSeekCloser: content, Size: info.Size, Stored: info.LastModified, Attached: !hasMark}, nil
 }
 
-// Attach implements [store.Attachments].
+// Attach implements [store.Attachments]. It records that a case refers to the attachment. Each new upload is flagged as
+// unattached by an empty marker object under "new/", and Attach deletes that marker.
 func (b *Bucket) Attach(ctx context.Context, name string) error {
 	if _, err := b.statContent(ctx, name); err != nil {
 		return err
@@ -210,7 +224,8 @@ func (b *Bucket) Attach(ctx context.Context, name string) error {
 	return b.remove(ctx, b.markKey(name))
 }
 
-// Remove implements [store.Attachments].
+// Remove implements [store.Attachments]. It deletes the attachment permanently, including earlier versions in a
+// versioned bucket.
 func (b *Bucket) Remove(ctx context.Context, name string) error {
 	if err := store.CheckAttachmentName(name); err != nil {
 		return err
@@ -221,8 +236,8 @@ func (b *Bucket) Remove(ctx context.Context, name string) error {
 	return b.remove(ctx, b.markKey(name))
 }
 
-// remove deletes an object with its earlier versions. In a bucket that keeps versions, a plain
-// delete would only hide it.
+// remove permanently deletes an object and its earlier versions. It deletes each version by ID, because a plain delete
+// in a versioned bucket would only hide the object. A missing object is not an error.
 func (b *Bucket) remove(ctx context.Context, key string) error {
 	for {
 		info, err := b.stat(ctx, key)
@@ -237,27 +252,31 @@ func (b *Bucket) remove(ctx context.Context, key string) error {
 		if err != nil {
 			return unavailable(err)
 		}
-		if info.VersionID == "" { // the bucket keeps no versions
+		if info.VersionID == "" { // the bucket is not versioned
 			return nil
 		}
 	}
 }
 
-// Unattached implements [store.Attachments]. It also deletes the marks from before that time that have no content.
+// Unattached implements [store.Attachments]. It returns the names of the uploads that were stored before the given time
+// and that no case refers to.
+//
+// Each such upload has an empty marker object under "new/", so Unattached lists those markers. It also deletes old
+// markers whose content is missing.
 func (b *Bucket) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
 	for mark := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: b.markKey("")}) {
 		if mark.Err != nil {
 			return nil, unavailable(mark.Err)
 		}
 		name := path.Base(mark.Key)
-		// A recent mark may belong to an upload that is still under way, or that a case is about to refer to. An object
-		// whose name is not that of an attachment was not written by Put. Both are left alone.
+		// Skip a recent marker, because its upload may be in progress or about to be attached. Also skip an object with
+		// an invalid name, which Put cannot have written.
 		if !mark.LastModified.Before(before) || store.CheckAttachmentName(name) != nil {
 			continue
 		}
 
 		_, err := b.statContent(ctx, name)
-		if errors.Is(err, store.ErrNotFound) { // an interrupted Put or Remove has left only the mark
+		if errors.Is(err, store.ErrNotFound) { // an interrupted Put or Remove left only the marker
 			if err := b.remove(ctx, mark.Key); err != nil {
 				return nil, err
 			}
@@ -268,14 +287,16 @@ func (b *Bucket) Unattached(ctx context.Context, before time.Time) (names []stri
 		}
 		names = append(names, name)
 	}
-	// The listing may end without an error if ctx is cancelled, and a partial list must not pass for a complete one.
+	// The listing may end early without an error if ctx is cancelled. Do not return a partial list as if it were
+	// complete.
 	if err := ctx.Err(); err != nil {
 		return nil, unavailable(err)
 	}
 	return names, nil
 }
 
-// statContent validates the name of an attachment, and describes its content.
+// statContent validates an attachment's name and returns the metadata of its content object. It returns
+// [store.ErrNotFound] if the object does not exist.
 func (b *Bucket) statContent(ctx context.Context, name string) (minio.ObjectInfo, error) {
 	if err := store.CheckAttachmentName(name); err != nil {
 		return minio.ObjectInfo{}, err
@@ -283,8 +304,10 @@ func (b *Bucket) statContent(ctx context.Context, name string) (minio.ObjectInfo
 	return b.stat(ctx, b.contentKey(name))
 }
 
-// stat describes an object, or returns ErrNotFound. The server also answers 404 if the whole bucket is missing, which
-// must not be mistaken for an erased attachment. So stat checks for the bucket, until it has found it once.
+// stat returns an object's metadata, or [store.ErrNotFound] if the object does not exist.
+//
+// The server also responds with 404 if the whole bucket is missing, which must not be mistaken for an erased
+// attachment. After a 404, stat therefore checks that the bucket exists, unless an earlier check has succeeded.
 func (b *Bucket) stat(ctx context.Context, key string) (minio.ObjectInfo, error) {
 	info, err := b.client.StatObject(ctx, b.name, key, minio.StatObjectOptions{})
 	if err == nil {
@@ -307,7 +330,7 @@ func (b *Bucket) stat(ctx context.Context, key string) (minio.ObjectInfo, error)
 	return minio.ObjectInfo{}, fmt.Errorf("attachment %.8s: %w", path.Base(key), store.ErrNotFound)
 }
 
-// unavailable wraps an error in ErrUnavailable, unless it is nil.
+// unavailable wraps err in [store.ErrUnavailable]. It returns nil if err is nil.
 func unavailable(err error) error {
 	if err == nil {
 		return nil

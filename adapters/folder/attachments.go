@@ -19,26 +19,29 @@ import (
 
 var _ store.Attachments = (*Attachments)(nil)
 
-// Attachments is a folder of attachments. It implements [store.Attachments], and is safe for concurrent use. Its
-// methods report a failure of the file system as [store.ErrUnavailable].
+// Attachments implements [store.Attachments] by storing the files of cases in a folder. It is safe for concurrent use.
+// Its methods report a failure of the file system as [store.ErrUnavailable].
 //
-// An upload stays in the subfolder "new" until a case refers to it. It then moves to one of 256 subfolders, which is
-// named after the first two digits of the attachment's name. The folder holds only the files; the database records
-// which case refers to which attachment.
+// An upload stays in the subfolder "new" until a case refers to it. It then moves to one of 256 subfolders, which are
+// named after the first two hexadecimal digits of an attachment's name. The folder holds only the files; the database
+// records which case refers to which attachment.
 //
-// Names are unique, so several machines and databases may share the folder. A file never changes, so any program can
-// back the folder up at any time.
+// Names are unique, so several machines and databases may share the folder. A file's content never changes, so any
+// backup program can copy the folder at any time.
 type Attachments struct{ dir string }
 
-// NewAttachments returns the attachments in dir. If dir does not exist, the first [Attachments.Put] creates it.
+// NewAttachments returns an attachment store that uses the folder dir. If the folder does not exist, the first
+// [Attachments.Put] creates it.
 func NewAttachments(dir string) *Attachments { return &Attachments{dir} }
 
 const (
-	incoming   = "new"   // the subfolder of unattached uploads
-	partSuffix = ".part" // ends the name of an incomplete upload
+	incoming   = "new"   // the subfolder for uploads that no case refers to yet
+	partSuffix = ".part" // the file name suffix of an incomplete upload
 )
 
-// Put implements [store.Attachments].
+// Put implements [store.Attachments]. It stores an upload atomically and durably in the subfolder "new", where the
+// upload stays until a case refers to it. The write callback writes the content, and then returns the attachment's
+// name.
 func (f *Attachments) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
 	if err := os.MkdirAll(f.dir, 0o700); err != nil {
 		return translate(err)
@@ -49,13 +52,14 @@ func (f *Attachments) Put(ctx context.Context, write func(io.Writer) (string, er
 			return translate(err)
 		}
 
-		// The attachment's name is known only after all of it has been written, so it begins as a draft.
+		// Write to a temporary name, because the attachment's name is known only after all its content has been
+		// written.
 		draft := path.Join(incoming, uuid.NewString()+partSuffix)
 		file, err := root.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
 			return translate(err)
 		}
-		// writeErr may be the uploader's fault, so it is not translated into an outage here.
+		// Do not pass writeErr to translate, because the uploader rather than the file system may have caused it.
 		name, writeErr := writeDraft(file, write)
 		closeErr := translate(file.Close())
 		if err := errors.Join(writeErr, closeErr); err != nil {
@@ -69,7 +73,8 @@ func (f *Attachments) Put(ctx context.Context, write func(io.Writer) (string, er
 	})
 }
 
-// writeDraft fills the file and flushes it to disk. It returns the name that write chose for the attachment.
+// writeDraft calls the write function to fill a temporary file, and then syncs the file to disk. It validates and
+// returns the attachment name that the write function returned.
 func writeDraft(file *os.File, write func(io.Writer) (string, error)) (string, error) {
 	name, err := write(file)
 	if err != nil {
@@ -81,7 +86,8 @@ func writeDraft(file *os.File, write func(io.Writer) (string, error)) (string, e
 	return name, translate(file.Sync())
 }
 
-// Open implements [store.Attachments].
+// Open implements [store.Attachments]. It opens an attachment for reading, whether or not a case refers to it yet. The
+// caller must close the result.
 func (f *Attachments) Open(ctx context.Context, name string) (opened *store.Attachment, err error) {
 	err = f.find(name, func(r *os.Root, relPath string, attached bool) error {
 		file, err := r.Open(relPath)
@@ -99,10 +105,11 @@ func (f *Attachments) Open(ctx context.Context, name string) (opened *store.Atta
 	return opened, err
 }
 
-// Attach implements [store.Attachments].
+// Attach implements [store.Attachments]. It records that a case refers to the attachment, by moving the file from the
+// subfolder "new" to its permanent subfolder. It does nothing if the file has already been moved.
 func (f *Attachments) Attach(ctx context.Context, name string) error {
 	return f.find(name, func(root *os.Root, relPath string, attached bool) error {
-		// If the file is not at this path, the error makes find try the other one.
+		// If the file is not in the subfolder "new", this error makes find try the permanent path.
 		if _, err := root.Stat(relPath); err != nil {
 			return err
 		}
@@ -120,7 +127,9 @@ func (f *Attachments) Attach(ctx context.Context, name string) error {
 	})
 }
 
-// Remove implements [store.Attachments].
+// Remove implements [store.Attachments]. It deletes the attachment, whether or not a case refers to it. It repeats the
+// deletion until the file is neither in the subfolder "new" nor in its permanent subfolder. A missing attachment is not
+// an error.
 func (f *Attachments) Remove(ctx context.Context, name string) error {
 	for {
 		err := f.find(name, func(r *os.Root, relPath string, _ bool) error { return r.Remove(relPath) })
@@ -133,39 +142,41 @@ func (f *Attachments) Remove(ctx context.Context, name string) error {
 	}
 }
 
-// Unattached implements [store.Attachments]. It also deletes the incomplete uploads from before that time.
+// Unattached implements [store.Attachments]. It returns the names of the uploads that were stored before the given time
+// and that no case refers to. It also deletes incomplete uploads from before that time.
 func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
 	err = f.withRoot(func(root *os.Root) error {
-		// After an error, ReadDir still returns what it has read. The old drafts among those files are deleted before
-		// the error is reported.
+		// ReadDir returns a partial list if it fails. Clean up the incomplete uploads in that list before reporting the
+		// error.
 		files, listErr := fs.ReadDir(root.FS(), incoming)
 		for _, file := range files {
 			info, err := file.Info()
-			if errors.Is(err, fs.ErrNotExist) { // renamed or removed since it was listed
+			if errors.Is(err, fs.ErrNotExist) { // the file was renamed or removed after it was listed
 				continue
 			}
 			if err != nil {
 				return translate(err)
 			}
-			// A recent file may still be being written, or a case may be about to refer to it.
+			// Skip a recent file, because its upload may be in progress or about to be attached.
 			if !info.ModTime().Before(before) {
 				continue
 			}
 
 			name := file.Name()
 			if strings.HasSuffix(name, partSuffix) { // an upload that was never completed
-				// Another machine that shares the folder may have removed it first, which is no failure.
+				// Another machine that shares the folder may already have removed the file.
 				if err := root.Remove(path.Join(incoming, name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 					return translate(err)
 				}
-			} else if store.CheckAttachmentName(name) == nil { // any other file is not Put's, and is left alone
+			} else if store.CheckAttachmentName(name) == nil { // ignore files that Put did not write
 				names = append(names, name)
 			}
 		}
 		return translate(listErr)
 	})
 
-	if errors.Is(err, store.ErrNotFound) { // no Put has created the folder, or its subfolder of uploads, yet
+	// If nothing was ever uploaded, the folder or its subfolder "new" does not exist.
+	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
 	if err != nil {
@@ -174,8 +185,11 @@ func (f *Attachments) Unattached(ctx context.Context, before time.Time) (names [
 	return names, nil
 }
 
-// find calls do with the path that an attachment has while it is unattached and, if no file is there, with the path
-// that it has afterwards. This order also finds a file that is being attached concurrently.
+// find runs a callback on an attachment's file, which can be in two places. It first passes the path in the subfolder
+// of new uploads. If the callback returns [fs.ErrNotExist], find calls it again with the permanent path and attached
+// set to true. Files move only in that direction, so a concurrent move cannot hide the file.
+//
+// Errors from the callback are wrapped by [translate].
 func (f *Attachments) find(name string, do func(r *os.Root, relPath string, attached bool) error) error {
 	if err := store.CheckAttachmentName(name); err != nil {
 		return err
@@ -190,7 +204,8 @@ func (f *Attachments) find(name string, do func(r *os.Root, relPath string, atta
 	})
 }
 
-// withRoot calls do with the folder opened as a root, which no path can escape.
+// withRoot opens the attachments folder as an [os.Root], so that no path can escape the folder, and passes the root to
+// the callback.
 func (f *Attachments) withRoot(do func(*os.Root) error) error {
 	r, err := os.OpenRoot(f.dir)
 	if err != nil {
@@ -200,10 +215,11 @@ func (f *Attachments) withRoot(do func(*os.Root) error) error {
 	return do(r)
 }
 
-// shard returns the subfolder that holds an attachment once a case refers to it.
+// shard returns the subfolder that holds an attachment after a case refers to it.
 func shard(name string) string { return name[:2] }
 
-// ensureDir durably creates a subfolder unless it exists.
+// ensureDir creates a subfolder if it does not exist, and syncs the parent folder so that the new subfolder survives a
+// crash.
 func ensureDir(r *os.Root, name string) error {
 	err := r.Mkdir(name, 0o700)
 	if errors.Is(err, fs.ErrExist) {
@@ -215,7 +231,7 @@ func ensureDir(r *os.Root, name string) error {
 	return syncDir(r, ".")
 }
 
-// syncDir flushes a folder's entries to disk.
+// syncDir syncs a folder to disk, so that files which were created or renamed in it survive a crash.
 func syncDir(r *os.Root, name string) error {
 	if runtime.GOOS == "windows" { // Windows cannot sync a folder, and does not need to
 		return nil
@@ -227,7 +243,8 @@ func syncDir(r *os.Root, name string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// translate wraps a file system error in an error of package store.
+// translate wraps a file system error in [store.ErrNotFound] if a file is missing, and otherwise in
+// [store.ErrUnavailable]. It returns nil if err is nil.
 func translate(err error) error {
 	switch {
 	case err == nil:

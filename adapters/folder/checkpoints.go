@@ -13,15 +13,17 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Checkpoints is the path of a folder of seals. It implements [seal.Archive]. Its errors are a
-// *fs.PathError, or an [i18n.Error] for a file that is not a seal of its district.
+// Checkpoints is the path of a folder in which an auditor saves checkpoints. A checkpoint is a signed hash of a
+// district's logs, and lets a later audit detect tampering. Checkpoints implements [checkpoint.Archive].
 //
-// Each district has a subfolder, and each seal a file that is named by the time of its receipt, in UTC:
+// Each district has a subfolder. Each checkpoint is a file that is named after the time, in UTC, at which it was
+// received. The name also marks a checkpoint that contradicts an earlier checkpoint:
 //
 //	phuong-hoan-kiem/20261203T070000.000000Z.seal
 //	phuong-hoan-kiem/20261203T080000.000000Z.contradicts.seal
 //
-// No file is ever changed or removed. Files with other endings are ignored.
+// Saved files are never changed or removed. Files without the extension ".seal" are ignored. The methods return file
+// system errors as they are, and an [i18n.Error] for a file that is not a valid checkpoint of its district.
 type Checkpoints string
 
 const (
@@ -30,14 +32,15 @@ const (
 	contradicting = ".contradicts" + ending
 )
 
-// Districts implements [seal.Archive]. The folder must exist.
+// Districts implements [checkpoint.Archive]. It returns the sorted IDs of the districts that have a saved checkpoint.
+// It returns an error if the folder does not exist.
 func (f Checkpoints) Districts() (districts []string, err error) {
 	entries, err := os.ReadDir(string(f))
 	if err != nil {
 		return nil, err
 	}
 
-	// The folder may hold other things too. A stray file, or a subfolder without seals, is no district.
+	// Skip stray files, and subfolders that contain no checkpoints.
 	for _, e := range entries {
 		if !e.IsDir() {
 			continue
@@ -53,7 +56,8 @@ func (f Checkpoints) Districts() (districts []string, err error) {
 	return districts, nil
 }
 
-// Checkpoints implements [seal.Archive].
+// Checkpoints implements [checkpoint.Archive]. It returns all saved checkpoints (signed hashes of the logs) of a
+// district, oldest first.
 func (f Checkpoints) Checkpoints(district string) ([]checkpoint.Kept, error) {
 	names, err := f.files(district)
 	if err != nil {
@@ -69,7 +73,8 @@ func (f Checkpoints) Checkpoints(district string) ([]checkpoint.Kept, error) {
 	return all, nil
 }
 
-// Last returns the seal that a district's next one must extend, or the zero value if it has none.
+// Last returns the saved checkpoint against which the district's next checkpoint will be verified. This is the newest
+// checkpoint that is not marked as contradicting an earlier checkpoint. The result is the zero value if there is none.
 func (f Checkpoints) Last(district string) (checkpoint.Kept, error) {
 	names, err := f.files(district)
 	if err != nil {
@@ -87,11 +92,16 @@ func (f Checkpoints) last(district string, names []string) (checkpoint.Kept, err
 	return checkpoint.Kept{}, nil
 }
 
-// Keep verifies a seal against [Seals.Last] and stores it whatever the outcome, because a contradicting seal is
-// evidence. proof is nil if the seal came without one.
+// Keep verifies and saves a newly received checkpoint, which is a signed hash of a district's logs. It checks that the
+// logs have only grown since the earlier checkpoint that [Checkpoints.Last] returns. The proof parameter is the
+// consistency proof between the two checkpoints, or nil if none was received.
 //
-// After a contradiction, later seals are still verified against the earlier one, so the alarm can recur. The exception
-// is a contradicting seal that declares a restore: later seals are verified against that.
+// A failed check is reported in the result's Status, not as an error. The new checkpoint is then saved as evidence, but
+// later checkpoints are still verified against the earlier one.
+//
+// The check can also fail for an honest reason, because restoring the database from a backup loses the newest entries.
+// If the new checkpoint declares such a restore, the failure is still reported, but later checkpoints are verified
+// against the new one.
 func (f Checkpoints) Keep(next checkpoint.Kept, proof *checkpoint.Consistency) (checkpoint.Witnessed, error) {
 	doc := checkpoint.Witnessed{
 		District: next.District,
@@ -110,16 +120,16 @@ func (f Checkpoints) Keep(next checkpoint.Kept, proof *checkpoint.Consistency) (
 	}
 
 	suffix := ending
-	if last.Text != "" { // otherwise this is the district's first seal
+	if last.Text != "" { // otherwise this is the district's first checkpoint
 		doc.Earlier = &last.Received
-		// A restore begins a new epoch. A seal without an epoch claims an unbroken history, and so declares none. Only
-		// the key of the earlier seal can declare a restore, or anybody could replace the seal that later ones are
-		// verified against.
+		// A checkpoint declares a restore by naming a new epoch, the ID that the database gets with each restore. An
+		// empty epoch claims that there was no restore. Accept the declaration only if both checkpoints are signed with
+		// the same key. Otherwise anybody could replace the checkpoint that is used for verification.
 		declaresRestore := next.Epoch != last.Epoch && next.Epoch != "" && next.Key == last.Key
 		contradiction := next.Extends(last.Signed, proof)
 		switch {
 		case contradiction != nil && declaresRestore:
-			// The file gets the usual ending, so later seals are verified against this one.
+			// Keep the normal file extension, so that later checkpoints are verified against this checkpoint.
 			doc.Status = checkpoint.StatusContradicts
 			doc.Message = i18n.T("%v; the district reports that its data was restored from a backup", contradiction)
 		case contradiction != nil:
@@ -127,17 +137,18 @@ func (f Checkpoints) Keep(next checkpoint.Kept, proof *checkpoint.Consistency) (
 			doc.Message = i18n.ErrorText(contradiction)
 			suffix = contradicting
 		case proof == nil && next.Body != last.Body:
-			// Without a proof, Extends lets a tree that has grown pass unchecked. An unchanged checkpoint needs none.
+			// Without a proof, Extends accepts a log that has grown without checking it. An unchanged checkpoint needs
+			// no proof.
 			doc.Status = checkpoint.StatusUnproved
 		default:
 			doc.Status = checkpoint.StatusProved
 		}
 	}
 
-	// Names must stay distinct and in the order of receipt, even if the clock was set back.
+	// Keep the file names unique and in order of arrival, even if the clock was set back.
 	if len(names) > 0 {
-		// f.last has checked the newest name, unless its seal is a contradicting one. If that name cannot be parsed,
-		// latest is the zero time, and nothing is adjusted.
+		// f.last has already validated the newest name, unless that checkpoint is marked as contradicting. If the name
+		// cannot be parsed, latest is the zero time and nothing is adjusted.
 		if latest, _ := receivedAt(names[len(names)-1]); !doc.Received.After(latest) {
 			doc.Received = latest.Add(time.Microsecond)
 		}
@@ -149,7 +160,8 @@ func (f Checkpoints) Keep(next checkpoint.Kept, proof *checkpoint.Consistency) (
 	return doc, nil
 }
 
-// files returns the names of a district's seals, the oldest first.
+// files returns the file names of a district's saved checkpoints, oldest first. It returns nil if the district has no
+// subfolder.
 func (f Checkpoints) files(district string) (names []string, err error) {
 	entries, err := os.ReadDir(filepath.Join(string(f), district))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -163,8 +175,9 @@ func (f Checkpoints) files(district string) (names []string, err error) {
 	return names, err
 }
 
-// read returns the seal in one of a district's files. The file's name says when the seal was received, and whether it
-// contradicted an earlier one.
+// read loads a saved checkpoint (a signed hash of a district's logs) from the named file in the district's subfolder.
+// The Received and Contradicts fields come from the file name. It returns an error if the checkpoint is invalid, the
+// name has no valid time, or the checkpoint belongs to another district.
 func (f Checkpoints) read(district, name string) (kept checkpoint.Kept, err error) {
 	path := filepath.Join(string(f), district, name)
 	text, err := os.ReadFile(path)
@@ -178,8 +191,8 @@ func (f Checkpoints) read(district, name string) (kept checkpoint.Kept, err erro
 
 	kept.Contradicts = strings.HasSuffix(name, contradicting)
 	kept.Received, err = receivedAt(name)
-	// The time of receipt is recorded only in the name, and an audit selects seals by it. A seal in the wrong folder
-	// would be taken for the history of another district.
+	// Reject a file whose name has no time, because an audit selects checkpoints by that time. Reject a file in the
+	// wrong subfolder, because it would be mistaken for another district's history.
 	isRenamed := err != nil
 	isMoved := kept.District != district
 	if isRenamed || isMoved {
@@ -188,12 +201,12 @@ func (f Checkpoints) read(district, name string) (kept checkpoint.Kept, err erro
 	return kept, nil
 }
 
-// receivedAt returns the time in the name of a file.
+// receivedAt parses the time at which a checkpoint was received from the checkpoint's file name.
 func receivedAt(name string) (time.Time, error) {
 	return time.Parse(timeLayout, strings.TrimSuffix(strings.TrimSuffix(name, contradicting), ending))
 }
 
-// writeCheckpoint writes a file durably, and completely or not at all.
+// writeCheckpoint writes text to the file at path, atomically and durably. It creates missing folders.
 func writeCheckpoint(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
@@ -202,9 +215,10 @@ func writeCheckpoint(path, text string) error {
 	if err != nil {
 		return err
 	}
-	defer os.Remove(draft.Name()) // it is gone already unless something failed
+	defer os.Remove(draft.Name()) // after a successful rename, there is nothing to remove
 
-	// CreateTemp makes a file that only its owner can read. A seal is no secret, so it gets the usual permissions.
+	// CreateTemp makes the file readable only by its owner. A checkpoint is not secret, so give it the usual
+	// permissions.
 	_, err = draft.WriteString(text)
 	if err := errors.Join(err, draft.Chmod(0o644), draft.Sync(), draft.Close()); err != nil {
 		return err
@@ -213,7 +227,7 @@ func writeCheckpoint(path, text string) error {
 		return err
 	}
 
-	// The district's folder may be new, so its own entry is flushed too.
+	// Sync the parent folder too, because the district's folder may have just been created.
 	districtDir := filepath.Dir(path)
 	if err := syncDirAt(districtDir); err != nil {
 		return err
@@ -221,7 +235,7 @@ func writeCheckpoint(path, text string) error {
 	return syncDirAt(filepath.Dir(districtDir))
 }
 
-// syncDirAt is [syncDir] for a folder that is given by its path.
+// syncDirAt syncs the folder at path to disk, so that files which were created or renamed in it survive a crash.
 func syncDirAt(path string) error {
 	root, err := os.OpenRoot(path)
 	if err != nil {

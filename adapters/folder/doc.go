@@ -1,13 +1,14 @@
-// Package folder keeps attachments and seals as plain files.
+// Package folder stores attachments and audit checkpoints as plain files. It is used by the motcua command and by
+// programs that embed the engine.
 //
-// [Attachments] stores the attachments of cases, for engine.Config.Attachments:
+// [Attachments] stores the files that are attached to cases. Assign it to engine.Config.Attachments:
 //
 //	attachments := folder.NewAttachments("/var/lib/motcua/attachments")
 //
-// [Seals] is the archive in which a witness keeps the seals that it receives, and against which an audit compares
-// the database:
+// [Checkpoints] stores the checkpoints (signed hashes of a district's logs) that an auditor collects. An audit later
+// compares the database with these checkpoints to detect tampering:
 //
-//	archive := folder.Seals("/var/lib/witness/seals")
+//	archive := folder.Checkpoints("/var/lib/witness/checkpoints")
 //
 // The API of this package may change in any release.
 package folder

@@ -33,7 +33,8 @@ func (c *call) createToken(
 		return client.NewServiceToken(c.ctx(), in.Body.District, *s, lifetime)
 	}
 
-	// The token of the caller belongs to their own district. Ignoring the field would let them expect another.
+	// A caller's own token always belongs to the caller's district. Reject the field, because ignoring it would mislead
+	// the caller.
 	if in.Body.District != "" {
 		return doc, c.invalid("body.district", "can be given only together with «service»")
 	}
@@ -85,13 +86,15 @@ func (c *call) updatePassword(
 		return doc, err
 	}
 
-	// A new password ends the sessions but leaves the tokens valid, so the response shows which of them remain.
+	// Changing the password ends the user's sessions, but API tokens stay valid. List those tokens in the response, so
+	// that the user can review them.
 	doc, err = c.Access.As(c.caller, c.lang).Tokens(c.ctx(), "")
 	if err != nil {
 		return authview.Tokens{}, err
 	}
 
-	// An administrator also gets the tokens of others, but only their own have to do with their password.
+	// For an administrator, Tokens also returns other people's tokens. Remove them, because they have nothing to do
+	// with this password.
 	doc.Tokens = slices.DeleteFunc(doc.Tokens, func(t authview.Token) bool { return t.Officer != c.caller.Officer })
 	return doc, nil
 }

@@ -9,21 +9,24 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// applicantPath is the path, relative to apiPrefix, under which the applicant's operations lie.
+// applicantPath is the path prefix of the API operations for applicants. It is relative to apiPrefix.
 const applicantPath = "/applicant"
 
-// isApplicantAPI reports whether the path of a request belongs to the applicant's operations.
+// isApplicantAPI reports whether path belongs to the API for applicants, under /api/v1/applicant/.
 func isApplicantAPI(path string) bool { return strings.HasPrefix(path, apiPrefix+applicantPath+"/") }
 
-// identifyPortal records in the request's state the service whose token it has, and the login for which that service
-// acts, if any. It refuses an officer's token, and a service that says that it acts for an officer.
+// identifyPortal authenticates the bearer token of a request to the API for applicants. The token must belong to a
+// service (an external program, such as a citizens' portal), not to an officer. The service may name an applicant in
+// the Acting-For header, but not an officer.
+//
+// identifyPortal stores the service and the applicant's ID in the request's [requestState].
 func (s *server) identifyPortal(r *http.Request, token string) error {
 	who, err := s.Access.AuthenticateToken(r.Context(), token)
 	if err != nil {
 		return err
 	}
 	state := stateOf(r)
-	state.caller = who // before the checks, so that the log names a caller who is refused
+	state.caller = who // set before the checks, so that the log names the caller even if the request is refused
 
 	if who.Service == nil {
 		lang := web.Language(r)
@@ -36,7 +39,8 @@ func (s *server) identifyPortal(r *http.Request, token string) error {
 	if err != nil {
 		return err
 	}
-	// The id is empty if the request has no Acting-For header. The service can then read only districts and offers.
+	// The id is empty if the request has no Acting-For header. The service can then only list districts and the
+	// procedures that they offer.
 	if id != "" && !isApplicant {
 		return actingForProblem(r, web.CodeDenied, "at this endpoint a service can act only for an applicant; prefix the id with «applicant:»")
 	}
@@ -44,8 +48,13 @@ func (s *server) identifyPortal(r *http.Request, token string) error {
 	return nil
 }
 
-// applicantClient returns the client of the service that identifyPortal has found, or else of the receipt in the
-// request's Basic authentication.
+// applicantClient returns the client that executes a request to the API for applicants. There are two ways to
+// authenticate:
+//
+//   - An external program, such as a citizens' portal, sends its token. The client then acts for the applicant whom the
+//     program has named.
+//   - An applicant sends the case number and the secret code from the receipt that they got when applying. These are
+//     the user name and password of Basic authentication. Failed attempts are rate-limited.
 func (c *call) applicantClient() (*applicant.Client, error) {
 	if service := c.caller.Service; service != nil {
 		return applicant.WithLogin(c.engine, service, stateOf(c.r).login), nil

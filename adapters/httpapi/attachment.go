@@ -16,15 +16,16 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// maxAttachmentBytes limits an upload. A scan of many pages takes tens of megabytes.
+// maxAttachmentBytes is the maximum size of an uploaded file. A scan of many pages takes tens of megabytes.
 const maxAttachmentBytes = 256 << 20
 
-// binaryContent describes a request or response body that is a file of any type.
+// binaryContent is the OpenAPI description of a request or response body that is a file of any type.
 var binaryContent = map[string]*huma.MediaType{
 	"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}},
 }
 
-// handleUpload is handle for an upload. The body is streamed to the store of attachments, not buffered here.
+// handleUpload is like [handle], for an operation whose request body is an uploaded file. The body is not buffered, so
+// the handler can stream it to storage. A successful upload gets status 201.
 func handleUpload[O any](handler func(*call, *wire.FileNameParam) (O, error)) func(*server, huma.Operation) {
 	return func(s *server, op huma.Operation) {
 		op.RequestBody = &huma.RequestBody{Required: true, Content: binaryContent}
@@ -33,10 +34,12 @@ func handleUpload[O any](handler func(*call, *wire.FileNameParam) (O, error)) fu
 	}
 }
 
-// beginUpload returns the file in the body. The engine passes on an error of that reader unchanged, and readProblem
-// then gives an oversized or slow upload a problem of its own.
+// beginUpload returns a reader for the uploaded file, which is the whole request body. It rejects a multipart form.
+//
+// The reader fails if the upload is too large or too slow. If storing the file fails, pass the error to
+// [call.readProblem], so that the response gives the cause.
 func (c *call) beginUpload() (io.Reader, error) {
-	// A multipart form would be stored whole, as if it were the file.
+	// Reject a multipart form, because the whole form would be stored as if it were the file.
 	contentType := strings.ToLower(c.r.Header.Get("Content-Type"))
 	if strings.HasPrefix(contentType, "multipart/") {
 		problem := newProblem(web.CodeContentType, c.lang)
@@ -57,14 +60,15 @@ func (c *call) uploadAttachment(in *wire.FileNameParam) (doc render.UploadedAtta
 		return doc, c.readProblem(err)
 	}
 
-	// The name becomes part of the id, which is how it reaches the command that submits the file.
+	// Put the file name into the upload's ID, because the command that later submits the file gets only the ID.
 	uploaded = uploaded.Named(in.FileName())
 	return render.UploadedAttachment{ID: uploaded.ID, Type: uploaded.Type, Size: uploaded.Size}, nil
 }
 
-// mountDownload mounts the download of an attachment, byte for byte as it was uploaded. So that an upload cannot run
-// as a page of this site, its type comes from a short allow list, and its Content-Security-Policy permits nothing
-// except what a browser needs to display a PDF.
+// mountDownload registers the operation that downloads a case's attachment, byte for byte as it was uploaded.
+//
+// An uploaded file must not be able to run as a page of this site. The Content-Type therefore comes from a short allow
+// list, and the Content-Security-Policy permits only what a browser needs to display a PDF.
 func mountDownload(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
 		Description: "The file, as an image, a PDF, an office document or application/octet-stream",
@@ -93,7 +97,7 @@ func mountDownload(s *server, op huma.Operation) {
 				policy = "default-src 'none'; object-src 'self'"
 			}
 			disposition := "attachment"
-			if attachment.Inline { // its first bytes show a known image format or a PDF; any other file is only saved
+			if attachment.Inline { // the content is a known image format or a PDF; other files are only saved
 				disposition = "inline"
 			}
 

@@ -23,24 +23,27 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Limits on request bodies, other than attachments.
+// Limits on request bodies, except for file uploads. Applicants have lower limits than officers.
 const (
 	maxBodyBytes       = 1 << 20
 	maxApplicantBytes  = 256 << 10
-	maxAnonymousBytes  = 16 << 10 // of a form on the sign-in pages
-	maxApplicantValues = 1000     // in JSON, objects and arrays included
+	maxAnonymousBytes  = 16 << 10 // the size of a form on the sign-in pages
+	maxApplicantValues = 1000     // the number of JSON values, including objects and arrays
 	maxJSONDepth       = 16
-	maxNameBytes       = 256 // of a member in JSON
+	maxNameBytes       = 256 // the length of a member name in a JSON object
 	bodyTimeout        = 10 * time.Second
 )
 
-// readBody buffers and checks the body before huma parses it, so that oversized, slow or ambiguous input gets a
-// precise problem. It also records the body's strings, so that redact can keep them out of error messages.
+// readBody buffers and checks the request body before the huma framework parses it, so that an oversized, slow or
+// ambiguous body gets a precise error response. If isJSON is false, the body is a file, and its content is not checked.
+//
+// readBody also saves the body's strings in c.bodyTexts, so that they can later be removed from error messages.
 func (c *call) readBody(isJSON bool) error {
-	// The body is held in memory, so an applicant gets far lower limits. A value takes more memory than its few bytes,
-	// because it is recorded with its place.
+	// The body is held in memory, so applicants get far lower limits than officers. Limit the number of JSON values
+	// too: each string is saved with its location, so many short strings would take much more memory than the body
+	// itself.
 	limit := int64(maxBodyBytes)
-	maxValues := maxBodyBytes // which no body can reach
+	maxValues := maxBodyBytes // in effect unlimited, because each value takes at least one byte
 	if c.applicant != nil {
 		limit = maxApplicantBytes
 		maxValues = maxApplicantValues
@@ -51,16 +54,17 @@ func (c *call) readBody(isJSON bool) error {
 	if err != nil {
 		return c.readProblem(err) // keep the deadline: net/http drains the rest of the body
 	}
-	// The deadline is only for the body. If it stayed, it could cancel a request that takes long to handle.
+	// Clear the deadline now that the body has been read. Otherwise it could cancel a request that takes long to
+	// handle.
 	_ = http.NewResponseController(c.w).SetReadDeadline(time.Time{}) // not every connection supports deadlines
 	c.r.Body = io.NopCloser(bytes.NewReader(body))
 
-	// The body is a file, such as YAML. A message may quote any part of it, so all of it is recorded for redaction.
+	// The body is a file, such as YAML. An error message may quote any part of it, so save all of it for redaction.
 	if !isJSON {
 		c.bodyTexts = []inputText{{place: "body", text: string(body)}}
 		return nil
 	}
-	if len(body) == 0 { // this is no JSON, but huma reports it as a missing body if the operation requires one
+	if len(body) == 0 { // huma reports a missing body if the operation requires one
 		return nil
 	}
 
@@ -75,8 +79,11 @@ func (c *call) readBody(isJSON bool) error {
 	return nil
 }
 
-// readProblem converts an error from reading a body. Engine errors are returned
-// unchanged.
+// readProblem converts an error from reading the request body into an error response. The response says whether the
+// body was too large, too slow or otherwise unreadable.
+//
+// During an upload the engine reads the body, so err may instead be one of the engine's own errors. Such an error is
+// returned unchanged.
 func (c *call) readProblem(err error) error {
 	if _, ok := errors.AsType[*errs.Error](err); ok {
 		return err
@@ -90,25 +97,28 @@ func (c *call) readProblem(err error) error {
 	return newProblem(web.CodeBody, c.lang)
 }
 
-// jsonScanner checks a JSON document more strictly than encoding/json, which would
-// silently keep the last of two members with the same name.
+// jsonScanner validates a JSON request body more strictly than encoding/json does. For example, it rejects two members
+// with the same name, where encoding/json would silently keep the last. It also collects the body's strings, so that
+// they can be removed from error messages.
 type jsonScanner struct {
 	*json.Decoder
-	texts      []inputText // every string and member name seen, and the numbers of a command's input
-	diagnostic i18n.Text   // the first fault found
-	place      string      // where that fault is
+	texts      []inputText // every string and member name so far, and the numbers under body.input
+	diagnostic i18n.Text   // the first error found, or zero
+	place      string      // the location of that error, such as "body.input.copies"
 
-	valuesLeft int // how many more the document may have
+	valuesLeft int // how many more JSON values are allowed
 }
 
-// fail records a fault and returns false.
+// fail records an error and its location. It always returns false, for the caller to return.
 func (sc *jsonScanner) fail(place string, msg i18n.Msg, args ...any) bool {
 	sc.diagnostic = i18n.T(msg, args...)
 	sc.place = place
 	return false
 }
 
-// scanJSON checks a body that must be exactly one JSON document. It stops at the first fault.
+// scanJSON validates body, which must be exactly one JSON document with at most maxValues values. It stops at the first
+// error, and stores that error in the diagnostic field of the returned scanner. If the body is valid, the field is
+// zero.
 func scanJSON(body []byte, maxValues int) *jsonScanner {
 	sc := &jsonScanner{Decoder: json.NewDecoder(bytes.NewReader(body)), valuesLeft: maxValues}
 	sc.UseNumber()
@@ -126,7 +136,10 @@ func scanJSON(body []byte, maxValues int) *jsonScanner {
 	return sc
 }
 
-// scanValue reads one JSON value and reports whether it is acceptable. depth counts the objects and arrays around it.
+// scanValue reads the next JSON value and reports whether it is valid. If not, the error is recorded in sc.
+//
+// The place parameter is the value's location, such as "body.input.copies". The depth parameter is the number of
+// objects and arrays that enclose the value.
 func (sc *jsonScanner) scanValue(place string, depth int) bool {
 	if sc.valuesLeft == 0 {
 		return sc.fail("body", "the JSON document has too many values")
@@ -140,12 +153,13 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 
 	switch token := token.(type) {
 	case string:
-		sc.texts = append(sc.texts, inputText{place: place, text: token}) // for redaction, as a message may quote it
+		// Save the string for redaction, because an error message may quote it.
+		sc.texts = append(sc.texts, inputText{place: place, text: token})
 		if !isLegible(token) {
 			return sc.fail(place, "a string contains invalid characters")
 		}
 	case json.Number:
-		// A number in the input of a command is an answer to a form. It may be personal, and a refusal may quote it.
+		// Save numbers in a command's input for redaction too. They are values from a form, which may be personal data.
 		if strings.HasPrefix(place, inputPlace+".") {
 			sc.texts = append(sc.texts, inputText{place: place, text: token.String()})
 		}
@@ -155,10 +169,12 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 	return true
 }
 
-// scanContainer reads the rest of an object or an array, after its opening bracket, and reports whether it is
-// acceptable.
+// scanContainer reads the rest of a JSON object or array, whose opening bracket has already been read. It reports
+// whether the content is valid. If not, the error is recorded in sc. The place parameter is the container's location,
+// such as "body.input".
 func (sc *jsonScanner) scanContainer(opening json.Delim, place string, depth int) bool {
-	// Each level is a recursive call and lengthens the place of every string in it, so the depth must be bounded.
+	// Limit the depth, because each level adds a recursive call and lengthens the saved location of every string
+	// inside.
 	if depth > maxJSONDepth {
 		return sc.fail("body", "the JSON document is nested too deeply")
 	}
@@ -184,25 +200,29 @@ func (sc *jsonScanner) scanContainer(opening json.Delim, place string, depth int
 	return true
 }
 
-// scanMemberName reads the name of the next member of an object, adds it to seen, and returns the member's place.
+// scanMemberName reads the name of the next member of a JSON object, and returns the member's location. For example,
+// the member "copies" of the object at "body.input" is at "body.input.copies".
+//
+// The seen map holds the object's earlier names, and the new name is added to it. If the name is invalid or a
+// duplicate, scanMemberName records the error in sc and returns false.
 func (sc *jsonScanner) scanMemberName(objectPlace string, seen map[string]bool) (place string, ok bool) {
 	token, err := sc.Token()
 	if err != nil {
 		return "", sc.fail(objectPlace, "not valid JSON")
 	}
-	name, _ := token.(string) // in the place of a name, the decoder returns a string or an error
-	// The decoder accepts escaped control characters and broken escapes in a name too. The fault is placed at the
-	// object, because such a name cannot be shown.
+	name, _ := token.(string) // where a name is expected, the decoder returns a string or an error
+	// The decoder accepts escaped control characters and broken escapes in a name. Such a name cannot be displayed, so
+	// report the error at the enclosing object.
 	if !isLegible(name) {
 		return "", sc.fail(objectPlace, "not valid JSON")
 	}
-	if len(name) > maxNameBytes { // it would be copied into the place of every value below it
+	if len(name) > maxNameBytes { // the name would be copied into the location of every value inside the member
 		return "", sc.fail(objectPlace, "the name of a field is too long")
 	}
 	place = objectPlace + "." + name
 
-	// Two spellings of one name could overwrite each other later: encoding/json ignores case when it matches a field
-	// of a struct, and the engine converts the names of values to NFC.
+	// Compare normalised names, because two spellings of a name could later overwrite each other. Package encoding/json
+	// ignores case when it matches a struct field, and the engine converts input keys to NFC.
 	folded := strings.ToLower(norm.NFC.String(name))
 	if seen[folded] {
 		return "", sc.fail(place, "the field appears twice")
@@ -213,8 +233,8 @@ func (sc *jsonScanner) scanMemberName(objectPlace string, seen map[string]bool) 
 	return place, true
 }
 
-// isLegible reports whether s is free of control characters (except line breaks and
-// tabs) and of U+FFFD, which encoding/json substitutes for a broken escape.
+// isLegible reports whether s contains no control characters other than line breaks and tabs. It also returns false if
+// s contains U+FFFD, which encoding/json substitutes for a broken escape.
 func isLegible(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool {
 		isForbiddenControl := unicode.IsControl(r) && !strings.ContainsRune("\n\r\t", r)
@@ -222,8 +242,9 @@ func isLegible(s string) bool {
 	})
 }
 
-// validationMessages translates huma's validation messages; the first match wins. $1 is
-// a name or a bound from the schema, never the caller's input.
+// validationMessages maps the huma framework's English validation messages to this API's error codes and translatable
+// messages. The first matching pattern is used. In a message, $1 stands for a name or a limit from the schema, never
+// for the caller's input.
 var validationMessages = []struct {
 	pattern *regexp.Regexp
 	code    string
@@ -247,10 +268,12 @@ var validationMessages = []struct {
 	{regexp.MustCompile(``), "invalid", i18n.T("the value is not valid")},
 }
 
-// fieldName matches the last step of a place if a programmer wrote it, so that a problem may repeat it.
+// fieldName matches a final part of a location, such as ".dry_run", that looks like an identifier rather than personal
+// data. An error response may repeat such a name.
 var fieldName = regexp.MustCompile(`^\.[a-z][A-Za-z_-]{0,29}$`)
 
-// inputExamples show how to write the members that a command had before they became keys of its input.
+// inputExamples helps clients that still send a command in an older format. Each key is a former top-level member of
+// the request body, which has moved into "input". Each value shows the current format, for the error message.
 var inputExamples = map[string]string{
 	"values":      `{"input": {"copies": 2}}`,
 	"documents":   `{"input": {"plan": ["UPLOAD-ID"]}}`,
@@ -263,10 +286,13 @@ var inputExamples = map[string]string{
 	"answer":      `{"input": {"answer": 7}}`,
 }
 
-// translateValidation puts one of huma's validation errors into the caller's language.
+// translateValidation converts a validation error from the huma framework into a field error in the caller's language.
+//
+// If the caller sent an unknown field, its name might be personal data. The result therefore repeats the name only if
+// it looks like an identifier.
 func (c *call) translateValidation(diag *huma.ErrorDetail) wire.InvalidInput {
-	// A client that sends a member which has moved into input is shown how to write it. That advice would be wrong in
-	// an operation that takes no input, where a member of the same name, such as officer, may be valid.
+	// An older request format had top-level members, such as "officer", that now belong under "input". If a client
+	// still sends one, show it the current format. Skip operations that have no "input", where the name may be valid.
 	member, isInBody := strings.CutPrefix(diag.Location, "body.")
 	example, isFormerMember := inputExamples[member]
 	if isInBody && isFormerMember && c.takesInput() {
@@ -281,7 +307,7 @@ func (c *call) translateValidation(diag *huma.ErrorDetail) wire.InvalidInput {
 		}
 		detail := known.pattern.ExpandString(nil, known.message.In(c.lang), diag.Message, match)
 
-		// safePlace cuts off the name of an unknown field. Put it back if it looks like a programmer's.
+		// safePlace removes the name of an unknown field. Restore the name if it looks like an identifier.
 		place := c.safePlace(diag.Location)
 		if known.code == "unknown" && fieldName.MatchString(strings.TrimPrefix(diag.Location, place)) {
 			place = diag.Location

@@ -8,14 +8,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// commandOf returns the engine's command for a form. key is the Idempotency-Key, or "".
+// commandOf converts a request's form into an engine command. The key parameter is the Idempotency-Key header, or "".
 func commandOf(form *wire.Form, event, key string) engine.Command {
 	return engine.Command{ID: key, Event: event, For: form.For, Input: form.Input, Finding: form.Finding}
 }
 
-// openingOf returns the engine's command that opens the case. id is the Idempotency-Key, or "".
+// openingOf converts the body of a request to open a case into the engine's command. The id parameter is the
+// Idempotency-Key header, or "".
+//
+// A client may also give the case a unique key of its own choosing, in body.Key. That key already makes retries safe,
+// so the header is then ignored.
 func openingOf(body *wire.Opening, id string) engine.Opening {
-	// The case's own key takes precedence, because many clients send an Idempotency-Key with every request.
+	// Do not treat having both as an error, because many clients send an Idempotency-Key with every request.
 	if body.Key != "" {
 		id = ""
 	}
@@ -39,7 +43,8 @@ func (c *call) openCase(
 	return c.answer(c.within(in.Body.District).OpenCase(c.ctx(), openingOf(&in.Body, in.Key)))
 }
 
-// answer turns the result of a command into the response.
+// answer builds the response body for a command on a case. It also saves the case's URL and ETag for the response
+// headers. A handler passes it the two results of executing the command; a non-nil error is returned unchanged.
 func (c *call) answer(result engine.Result, err error) (doc view.CommandResult, _ error) {
 	if err != nil {
 		return doc, err
@@ -55,7 +60,11 @@ func (c *call) showOpeningOptions(in *struct{ Body wire.Opening }) (doc view.Opt
 	return c.redactOptions(c.within(in.Body.District).OpeningOptions(c.ctx(), openingOf(&in.Body, "")))
 }
 
-// redactOptions removes the caller's input from the refusals of options.
+// redactOptions prepares a case's options, the list of its possible actions, for the response. An action that is not
+// allowed has a Refusal, whose message says why. The message may quote the caller's input, which may be personal data,
+// so redactOptions removes the input in place.
+//
+// It passes the error through unchanged, so that it can wrap a call to the engine.
 func (c *call) redactOptions(doc view.Options, err error) (view.Options, error) {
 	for i := range doc.Options {
 		if r := doc.Options[i].Refusal; r != nil {
@@ -76,7 +85,7 @@ func (c *call) showOptions(
 	return c.redactOptions(c.client.Options(c.ctx(), in.Case, draft))
 }
 
-// etagPattern matches the ETag of a case, which is its base in quotes.
+// etagPattern matches the ETag of a case in an If-Match header, and captures the text between the quotes.
 var etagPattern = regexp.MustCompile(`^"([0-9]+-[0-9a-f]+)"$`)
 
 func (c *call) doCommand(
@@ -88,7 +97,7 @@ func (c *call) doCommand(
 	},
 ) (doc view.CommandResult, err error) {
 	cmd := commandOf(&in.Body.Form, in.Body.Event, in.Key)
-	// An empty header is a client's mistake. Taking it for an absent one would drop the check without a word.
+	// Reject an empty If-Match header. Treating it as absent would silently skip the check that the client asked for.
 	hasHeader := len(c.r.Header.Values("If-Match")) > 0
 	if match := etagPattern.FindStringSubmatch(in.Match); match != nil {
 		cmd.IfMatch = match[1]

@@ -7,8 +7,9 @@ import (
 	"strings"
 )
 
-// ParseOrigin parses one of Config.Origins, and returns it as browsers send it. It reports false
-// unless the address has the scheme http or https, a host without a wildcard, and no path.
+// ParseOrigin validates an element of [Config.Origins], and returns it as browsers send it in the Origin header. For
+// example, "https://Portal.example:443/" becomes "https://portal.example". It reports false unless the address has the
+// scheme http or https, a host without a wildcard, and no path.
 func ParseOrigin(address string) (string, bool) {
 	u, ok := ParsePublicURL(strings.ToLower(address))
 	if !ok || u.Path != "" || u.Hostname() == "" || strings.Contains(u.Host, "*") {
@@ -18,15 +19,18 @@ func ParseOrigin(address string) (string, bool) {
 	return (&url.URL{Scheme: u.Scheme, Host: strings.TrimSuffix(u.Host, defaultPort)}).String(), true
 }
 
-// The headers that a page of another origin may send and read, besides those that any page may.
+// The headers that a cross-origin page may send and read, in addition to those that CORS always allows.
 const (
 	allowedHeaders = "Authorization, Content-Type, Accept-Language, Acting-For, File-Name, Idempotency-Key, If-Match, Last-Event-ID"
 	exposedHeaders = "Content-Disposition, ETag, Location, Retry-After, " + requestIDHeader
 )
 
-// allowOrigin reports whether a request goes to the API from a page of one of Config.Origins, and then
-// lets that page read the response. The page must bring a token. It gets no use of an officer's
-// session, which a browser sends along from another host of the same site.
+// allowOrigin reports whether r is an API request from one of the sites in [Config.Origins]. If so, it sets the CORS
+// headers that let the calling page read the response.
+//
+// It also removes the cookies from such a request, so the page must use a token. A browser may send an officer's
+// session cookie with requests from a sibling host, such as another subdomain. That host must not be able to act as the
+// officer.
 func (s *server) allowOrigin(w http.ResponseWriter, r *http.Request) bool {
 	if len(s.Origins) == 0 || !isAPI(r) {
 		return false
@@ -46,12 +50,13 @@ func (s *server) allowOrigin(w http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// isPreflight reports whether a browser asks if a page may send a request.
+// isPreflight reports whether r is a CORS preflight request.
 func isPreflight(r *http.Request) bool {
 	return r.Method == http.MethodOptions && r.Header.Get("Access-Control-Request-Method") != ""
 }
 
-// answerPreflight tells a browser what a page of an allowed origin may send.
+// answerPreflight responds to a CORS preflight request from an allowed origin, listing the permitted methods and
+// headers.
 func answerPreflight(w http.ResponseWriter) {
 	h := w.Header()
 	h.Set("Access-Control-Allow-Methods", "GET, POST, PUT, DELETE")

@@ -74,7 +74,7 @@ func (c *call) loadDistrict(
 		options.On = date
 	}
 
-	if source.DeclaresProcedure(in.RawBody) { // LoadDistricts would publish it
+	if source.DeclaresProcedure(in.RawBody) { // otherwise LoadDistricts would publish the procedure
 		return doc, c.invalid("body", "this is a procedure file; send a district file instead")
 	}
 	file := source.File{Name: in.District + ".yaml", Text: in.RawBody}

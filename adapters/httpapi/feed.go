@@ -24,57 +24,64 @@ import (
 )
 
 const (
-	// pollInterval is how often a district's log is read while it has subscribers.
+	// pollInterval is how often a district's log is checked for new entries while clients are subscribed to its feed.
 	pollInterval = 500 * time.Millisecond
-	// heartbeatInterval is how often an idle feed sends a comment and checks that the client
-	// is still authorised.
+	// heartbeatInterval is how often an idle feed sends a keep-alive comment and checks that the client is still
+	// authorised.
 	heartbeatInterval = 15 * time.Second
 	// feedWriteTimeout limits how long a client may take to accept a batch of events.
 	feedWriteTimeout = 30 * time.Second
-	// maxEvents is the size of a tail's buffer. Clients further behind read the log itself.
+	// maxEvents is the number of events that a tail buffers, and the most that are read from the log at once. A client
+	// that is further behind reads the log directly.
 	maxEvents = 1000
 )
 
-// event is a log entry, encoded as a server-sent event.
+// event is a journal entry that has been encoded as a server-sent event for the feed.
 type event struct {
-	position       int64
-	frame          []byte
-	isConfidential bool // each subscriber must ask for it under their own name
+	position int64
+	frame    []byte
+	// isConfidential is true if the entry belongs to a confidential case. Such an event is not sent from the buffer
+	// that clients share; each client reads the entry again with its own rights.
+	isConfidential bool
 }
 
-// tail buffers the end of a district's log in one language, so that each entry is read
-// and encoded once however many clients subscribe.
+// tail buffers the latest journal entries of one district as server-sent events, in one language. Clients that follow
+// the district's live feed share a tail, so that a new entry is not read and encoded again for each client.
 type tail struct {
 	subscribers int // guarded by tails.mu
 	stop        context.CancelFunc
-	lost        chan struct{} // closed when the tail's end is no longer part of the log
+	lost        chan struct{} // closed if a database restore or failover has lost entries that the tail has read
 
 	mu     sync.Mutex
-	events []event       // the latest events; the entries of a damaged journal leave gaps
-	end    int64         // the position of the last event read
+	events []event       // in log order; the entries of damaged cases are left out, so positions may have gaps
+	end    int64         // the log position up to which the tail has read
 	grown  chan struct{} // closed and replaced when events are added
 }
 
+// tailKey identifies a [tail], the buffer of recent journal entries that the clients of an event feed share. There is
+// one tail for each district, language and epoch. The epoch changes whenever the database is restored.
 type tailKey struct {
 	district string
 	epoch    string
 	lang     i18n.Lang
 }
 
-// tails holds the tails that have subscribers.
+// tails keeps track of the event feeds that clients have open. Clients that follow the same district share a buffer of
+// recent entries, called a [tail]. A tail stays in the map for as long as it has subscribers.
 type tails struct {
 	mu  sync.Mutex
 	all map[tailKey]*tail
-	// open counts the feeds of each officer.
+	// open counts the open feeds of each officer, keyed by "district/officer".
 	open map[string]int
 }
 
-// defaultFeeds is how many feeds one officer may have open on one server. Each open page uses one.
+// defaultFeeds is the default of [Config.Feeds]. Each page that an officer has open in a browser uses one feed.
 const defaultFeeds = 32
 
-// admitFeed counts a feed of the caller until the request ends, or returns ErrQuota.
+// admitFeed enforces the limit on how many event streams (feeds) one officer may have open at once. It returns ErrQuota
+// if the caller has reached the limit. Otherwise it counts the new feed until the request ends.
 func (c *call) admitFeed() error {
-	// A service has no right to a feed and has been refused already, so the caller is an officer.
+	// The caller is an officer, because services may not read feeds and have already been refused.
 	who := c.caller.District + "/" + c.caller.Officer
 	limit := cmp.Or(c.Feeds, defaultFeeds)
 
@@ -88,7 +95,7 @@ func (c *call) admitFeed() error {
 		}
 	}
 
-	if c.tails.open == nil { // this is the server's first feed
+	if c.tails.open == nil {
 		c.tails.open = map[string]int{}
 	}
 	c.tails.open[who]++
@@ -100,8 +107,14 @@ func (c *call) admitFeed() error {
 	return nil
 }
 
-// subscribe returns the tail for key. If there is none yet, it starts one at position
-// from. The caller must call unsubscribe exactly once.
+// subscribe registers a client of a district's event feed, and returns the [tail], the buffer of recent journal entries
+// that such clients share.
+//
+// The first subscriber creates the buffer, and starts a goroutine that fills it. The from parameter is a position in
+// the district's log, and the new buffer begins with the next entry. If the buffer already exists, that parameter is
+// ignored.
+//
+// The caller must call unsubscribe exactly once. The goroutine stops when the last subscriber leaves.
 func (s *server) subscribe(key tailKey, from int64) (t *tail, unsubscribe func()) {
 	s.tails.mu.Lock()
 	defer s.tails.mu.Unlock()
@@ -126,27 +139,30 @@ func (s *server) subscribe(key tailKey, from int64) (t *tail, unsubscribe func()
 	}
 }
 
-// poll appends new log entries to the tail until ctx ends, or until a restore or a failover loses the tail's end.
+// poll keeps a feed's shared buffer up to date. It runs in its own goroutine, and appends the district's new journal
+// entries until ctx ends. If a database restore or failover loses entries that it has already read, poll closes t.lost
+// and returns.
 func (t *tail) poll(ctx context.Context, s *server, key tailKey) {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
 
-	// The operator reads everything. Each subscriber's right is checked before they get an event.
+	// Read with full access, because the buffer serves all subscribers. Each subscriber's rights are checked before an
+	// event is sent.
 	reader := s.engine.Operator().InLanguage(key.lang).InDistrict(key.district)
 	for {
 		events, err := readEvents(ctx, reader, view.FeedID{Epoch: key.epoch, Position: t.end})
 		switch {
 		case errors.Is(err, errs.ErrGone):
-			// The log was rolled back, and the tail's end is lost. Closing the channel ends the subscribers' streams.
+			// The log was rolled back to before t.end. Closing the channel ends the subscribers' streams.
 			close(t.lost)
 			return
-		case ctx.Err() != nil: // being stopped is no failure
+		case ctx.Err() != nil: // cancellation is not a failure
 		case err != nil:
-			// The error may be a passing outage, so the subscribers stay connected and the read is tried again.
+			// The error may be temporary, so keep the subscribers connected and try again.
 			s.Log.ErrorContext(ctx, "cannot follow a log", "district", key.district, "error", err)
 		}
 
-		// Events that were read before an error count too. More may follow, so read again at once.
+		// Keep any events, even if they came with an error. More may follow, so read again at once.
 		if len(events) > 0 {
 			t.extend(events)
 			continue
@@ -160,7 +176,8 @@ func (t *tail) poll(ctx context.Context, s *server, key tailKey) {
 	}
 }
 
-// extend appends at least one event, drops the oldest beyond maxEvents, and wakes the subscribers.
+// extend appends newly read events to a feed's shared buffer, and wakes the subscribers who are waiting for them. The
+// buffer keeps only the latest maxEvents. The events slice must not be empty.
 func (t *tail) extend(events []event) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -173,12 +190,14 @@ func (t *tail) extend(events []event) {
 	t.grown = make(chan struct{})
 }
 
-// after returns the buffered events after a position, and a channel that is closed when
-// there are more. buffered is false if the position may be too old for the buffer.
+// after returns the buffered events that follow the given position in the district's log. It also returns a channel
+// that is closed when more events arrive. If the position may be older than the start of the buffer, the last result is
+// false, and the caller must read the log directly.
 func (t *tail) after(position int64) (more []event, grown <-chan struct{}, buffered bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	// With gaps the buffer reaches further back than this, and the caller then reads the log needlessly.
+	// Estimate where the buffer starts by assuming that its positions are consecutive. If they have gaps, the buffer
+	// really starts earlier, and the caller may read the log needlessly.
 	first := t.end - int64(len(t.events))
 	if position < first {
 		return nil, nil, false
@@ -189,15 +208,16 @@ func (t *tail) after(position int64) (more []event, grown <-chan struct{}, buffe
 	return t.events[next:], t.grown, true
 }
 
-// lastPosition returns the position of the last event read.
+// lastPosition returns how far the buffer has been filled, as a position in the district's log of journal entries.
 func (t *tail) lastPosition() int64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.end
 }
 
-// readEvents reads up to maxEvents entries of the log of a client's district, and encodes them. If reading fails
-// midway, it returns the earlier events with the error.
+// readEvents reads up to maxEvents journal entries from the log of the client's district, and encodes them as
+// server-sent events. The after parameter is the position of the last entry already seen. If reading fails midway,
+// readEvents returns the events read so far together with the error.
 func readEvents(ctx context.Context, client *engine.Client, after view.FeedID) ([]event, error) {
 	entries, readErr := client.Feed(ctx, after, maxEvents)
 
@@ -216,8 +236,8 @@ func readEvents(ctx context.Context, client *engine.Client, after view.FeedID) (
 	return events, readErr
 }
 
-// mountFeed mounts the feed, which responds with an endless stream instead of a
-// document.
+// mountFeed registers the feed operation, which streams a district's journal entries to the client as server-sent
+// events. A client can resume after the last event that it received.
 func mountFeed(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
 		Description: "Server-sent events named entry; each has an id to resume after, and a JSON object as data",
@@ -236,13 +256,14 @@ func mountFeed(s *server, op huma.Operation) {
 	) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
 		district := cmp.Or(in.District, c.caller.District)
-		// If the request names no event, after stays nil and the feed has new entries only.
+		// If the request gives no event ID, the nil position makes the feed send only new entries.
 		var after *view.FeedID
 		if seen, ok := view.ParseFeedID(cmp.Or(in.Last, in.After)); ok { // on a reconnect the header overrides the URL
 			after = &seen
 		}
 
-		// The right, the position and the quota are checked before the stream begins, while an error can still be sent.
+		// Check the caller's rights, the position and the quota before the stream begins, while an error can still be
+		// sent.
 		start, err := c.within(district).FeedStart(ctx, after)
 		if err != nil {
 			return nil, c.toProblem(err)
@@ -258,11 +279,15 @@ func mountFeed(s *server, op huma.Operation) {
 	})
 }
 
-// stream sends the entries after a position until the client disconnects or fails a check of its right, the tail is
-// lost, the server stops, or a write or its own read of the log fails. The response has begun, so no error is sent.
+// stream sends a district's journal entries to the client as server-sent events. It begins after the given start
+// position in the district's log, and keeps sending new entries as they are committed.
+//
+// It returns when the client disconnects or loses its rights, when the server stops, or when a read or write fails. It
+// also returns if a database restore or failover loses entries. It sends no error, because the response has already
+// begun.
 func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID) {
 	ctx := c.ctx()
-	web.LiftTimeLimit(ctx) // the feed must outlast the limit of a query
+	web.LiftTimeLimit(ctx) // a feed must stay open longer than the timeout of a GET request
 
 	position := start.Position
 	shared, unsubscribe := c.subscribe(tailKey{district, start.Epoch, c.lang}, position)
@@ -276,25 +301,28 @@ func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID)
 	defer heartbeat.Stop()
 	for {
 		events, grown, isBuffered := shared.after(position)
-		readUpTo := position // how far the log has been read, hidden entries included
+		readUpTo := position // how far the log has been read, including entries hidden from the caller
 
-		// Read the log as the caller if the buffer does not reach back far enough, or if it has events that the
-		// caller may not be allowed to see.
+		// The events came from a buffer that all clients share. If that buffer does not reach back to this client's
+		// position, read the log directly, with the caller's rights. Do the same if an event is confidential, because
+		// the caller may lack the right to see it.
 		if !isBuffered || slices.ContainsFunc(events, func(e event) bool { return e.isConfidential }) {
-			// The end is taken before the read, so that it cannot include an entry that the read has missed.
+			// Note the end of the buffer before reading, so that the read below cannot miss an entry up to that
+			// position.
 			end := shared.lastPosition()
 			visible, err := readEvents(ctx, c.within(district), view.FeedID{Epoch: start.Epoch, Position: position})
 			if err != nil {
 				return
 			}
 			events = visible
-			// A short read has covered the log up to end, so hidden entries after the last visible one can be skipped.
+			// A read that returns fewer than maxEvents has reached the end of the log. If it left out any entries up to
+			// the noted position, they are hidden from the caller, and can be skipped.
 			if reachedEnd := len(visible) < maxEvents; reachedEnd {
 				readUpTo = end
 			}
 		}
 
-		// A feed may outlive the caller's session or right, so both are checked before each batch.
+		// The caller's session or rights may have ended since the feed was opened, so check before each batch.
 		if len(events) > 0 && !c.mayFollow(district) {
 			return
 		}
@@ -316,11 +344,11 @@ func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID)
 		case <-c.Stopping:
 			return
 		case <-shared.lost:
-			// The log was rolled back. If the client reconnects, FeedStart tells it whether its own position was lost.
+			// A restore or failover has lost entries. When the client reconnects, it is told whether it was affected.
 			return
 		case <-grown:
 		case <-heartbeat.C:
-			// An empty comment in the stream keeps an idle connection open. The next round of the loop flushes it.
+			// Send an empty comment to keep the idle connection open. The next iteration flushes it.
 			if _, err := w.Write([]byte(":\n\n")); err != nil {
 				return
 			}
@@ -331,8 +359,8 @@ func (c *call) stream(w http.ResponseWriter, district string, start view.FeedID)
 	}
 }
 
-// sendEvents writes events to a feed. It flushes even if there are none, which sends the response's header or a
-// heartbeat that was written before.
+// sendEvents writes server-sent events to the response and flushes it. It flushes even if events is empty, so that a
+// pending response header or keep-alive comment reaches the client.
 func sendEvents(w http.ResponseWriter, events []event) error {
 	control := http.NewResponseController(w)
 	_ = control.SetWriteDeadline(time.Now().Add(feedWriteTimeout)) // not every connection supports deadlines
@@ -345,8 +373,8 @@ func sendEvents(w http.ResponseWriter, events []event) error {
 	return control.Flush()
 }
 
-// mayFollow reports whether the client's token or session is still valid and still has
-// the right to follow the district.
+// mayFollow reports whether the caller is still allowed to read the district's event feed. It authenticates the
+// request's token or session again, because either may have expired or been revoked since the feed was opened.
 func (c *call) mayFollow(district string) bool {
 	who, err := c.identify(c.r)
 	if err != nil {

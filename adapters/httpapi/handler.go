@@ -20,11 +20,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// call is one request to an operation. The handlers are its methods.
+// call holds the state of one API request. The handlers of the API's operations are its methods.
 type call struct {
 	*server
-	// client asks the engine as the caller, in their language, and about the district and the
-	// instant that the request names. In the applicant's operations it is nil, and applicant is set instead.
+	// client calls the engine with the caller's rights and language. It is nil in the operations for applicants, which
+	// use the applicant field instead.
 	client    *engine.Client
 	applicant *applicant.Client
 	operation *huma.Operation
@@ -32,26 +32,26 @@ type call struct {
 	w         http.ResponseWriter
 	caller    view.Identity
 	lang      i18n.Lang
-	bodyTexts []inputText // the strings of a JSON body, or the whole of a file
+	bodyTexts []inputText // the body's strings (or all of a non-JSON body), to be removed from error messages
 
-	// Handlers set these for the response headers.
-	location string // for Location, relative to apiPrefix
-	etag     string // for ETag
+	// Handlers set these fields to fill in the response headers.
+	location string // the Location header, relative to apiPrefix
+	etag     string // the ETag header, without quotes
 }
 
 func (c *call) ctx() context.Context { return c.r.Context() }
 
-// within returns the client for a district that the request names, or for the caller's own if
-// it names none.
+// within returns c.client restricted to the given district. If district is "", it uses the caller's own district.
 func (c *call) within(district string) *engine.Client {
 	return c.client.InDistrict(cmp.Or(district, c.caller.District))
 }
 
-// callKey is the context key of the call.
+// callKey is the context key under which a request's *call is stored.
 type callKey struct{}
 
-// beginCall is the huma middleware that creates the call. It rejects a repeated query parameter that is not
-// a list and, unless the operation is public, anonymous callers. It reads the body unless it is a streamed upload.
+// beginCall is the middleware that runs before every API operation. It creates the request's [call] and stores it in
+// the context for the handler. It writes an error response instead if required credentials are missing, or if
+// [call.checkInput] rejects the query or body.
 func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	c := &call{server: s, operation: ctx.Operation(), r: r, w: w, caller: stateOf(r).caller, lang: web.Language(r)}
@@ -65,8 +65,7 @@ func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 		return
 	}
 
-	// The applicant's documents have no form as text, because the command line prints none of them. Without Accept,
-	// they are sent as JSON.
+	// The API for applicants has no plain-text responses. Remove the Accept header so that it responds with JSON.
 	if c.applicant != nil && s.prefersPlainText(ctx) {
 		r.Header = r.Header.Clone()
 		r.Header.Del("Accept")
@@ -76,8 +75,9 @@ func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	next(huma.WithValue(ctx, callKey{}, c))
 }
 
-// chooseClient sets the client with which the operation asks the engine. It fails for an unknown caller, unless the
-// operation is public.
+// chooseClient creates the client through which the request's handler calls the engine. It sets c.applicant in the API
+// for applicants, and c.client elsewhere. It returns an error if the caller is not authenticated and the operation is
+// not public.
 func (c *call) chooseClient() error {
 	if isApplicantAPI(c.r.URL.Path) {
 		client, err := c.applicantClient()
@@ -96,9 +96,11 @@ func (c *call) chooseClient() error {
 	return nil
 }
 
-// checkInput makes the checks of the query and the body that come before huma's.
+// checkInput runs the input checks that come before the huma framework's schema validation. It rejects a repeated query
+// parameter, unless that parameter is a list. It also buffers and checks the request body, unless the body is a file
+// upload, which is streamed.
 func (c *call) checkInput() error {
-	// Of two values for one parameter, a proxy might act on a different one than we do.
+	// Reject a repeated parameter, because a proxy and this server might each use a different value.
 	for name, values := range c.r.URL.Query() {
 		if len(values) > 1 && !isListParameter(c.operation, name) {
 			return c.invalid(c.safePlace("query."+name), "the parameter appears twice")
@@ -116,7 +118,8 @@ func (c *call) checkInput() error {
 	return c.readBody(isJSON)
 }
 
-// isListParameter reports whether an operation takes a parameter as a list that is written name=a&name=b.
+// isListParameter reports whether the named parameter of op is a list that may be repeated in the query, as in
+// name=a&name=b.
 func isListParameter(op *huma.Operation, name string) bool {
 	return slices.ContainsFunc(op.Parameters, func(param *huma.Param) bool {
 		isArray := param.Schema != nil && param.Schema.Type == huma.TypeArray
@@ -125,7 +128,8 @@ func isListParameter(op *huma.Operation, name string) bool {
 	})
 }
 
-// response is huma's output type for a document.
+// response is the status, headers and body of a successful response, in the form that the huma framework expects from a
+// handler.
 type response[O any] struct {
 	Status   int
 	ETag     string `header:"ETag" hidden:"true"`
@@ -133,7 +137,9 @@ type response[O any] struct {
 	Body     O
 }
 
-// handle adapts a handler that returns a document to the mount function of an operation.
+// handle wraps a handler for use in the operations table. The returned function registers the handler with the huma
+// framework, which parses each request into an I. The handler's result becomes the response body, and its error becomes
+// an RFC 9457 error response.
 func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Operation) {
 	return func(s *server, op huma.Operation) {
 		isBilingual := i18n.IsBilingual(reflect.TypeFor[O]())
@@ -148,21 +154,21 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 				return nil, c.toProblem(err)
 			}
 
-			// If the district's time zone is not Viet Nam's, a program has no use for Vietnamese unless it asks for it.
-			// It gets English in both halves of a bilingual text, so that the JSON keeps its shape. A document without
-			// such texts is spared the lookup of the zone and the copy.
+			// Some responses give each text in both Vietnamese and English. For a district outside Viet Nam (judged by
+			// its time zone), put English in both fields, unless the client asked for Vietnamese. Test isBilingual
+			// first, to avoid a needless lookup of the zone and a copy.
 			if isBilingual && c.lang.Known() != i18n.VI && !c.zone("").IsVietnam() {
 				doc = i18n.InEnglish(doc).(O)
 			}
 
 			out := &response[O]{Status: op.DefaultStatus, Body: doc}
-			// Location is for the operations that open a case. Other commands may set location too, but do not respond
-			// with 201. An upload responds with 201, but sets no location.
+			// Send Location only when a case has been opened. Other commands also set c.location, but their status is
+			// not 201. An upload has status 201, but sets no location.
 			if c.location != "" && out.Status == http.StatusCreated {
 				out.Location = apiPrefix + c.location
 			}
-			// base is set by answer, after a command, and by showCase for a case as it is now. The client can return it
-			// in If-Match, so that its next command fails if the case has changed meanwhile.
+			// c.etag is set after a command, and when a case's current state is shown. The client can send the ETag
+			// back in If-Match, so that its next command fails if the case has changed in the meantime.
 			if c.etag != "" {
 				out.ETag = strconv.Quote(c.etag)
 			}
@@ -171,7 +177,11 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 	}
 }
 
-// prepare narrows the client by the wire.AsOfParam that an input embeds, before its handler runs.
+// prepare lets a request read data as it was at an earlier time, which the client gives in the "at" query parameter. If
+// that parameter is set, prepare switches c.client to that time, or returns an error if the time is malformed.
+//
+// [handle] calls prepare before it runs a handler, and passes the handler's parsed input. Only inputs that embed
+// [wire.AsOfParam] have the "at" parameter.
 func (c *call) prepare(in any) error {
 	p, ok := in.(interface{ AsOf() string })
 	if !ok || p.AsOf() == "" {
@@ -182,14 +192,18 @@ func (c *call) prepare(in any) error {
 	return err
 }
 
-// zone returns the local time of a district or, for "", of the one that the query names, or else of
-// the caller's. If it cannot be read, the request fails later, when its rights have been checked.
+// zone returns a district's time zone, for example to interpret a date in a request. If the district parameter is "",
+// zone uses the district in the URL's query or, failing that, the caller's own district.
+//
+// zone ignores errors. If the district cannot be read, the request fails later, after the caller's rights have been
+// checked.
 func (c *call) zone(district string) calendar.Zone {
 	zone, _ := c.engine.Zone(c.ctx(), cmp.Or(district, c.r.URL.Query().Get("district"), c.caller.District))
 	return zone
 }
 
-// rewind makes the client read a case as it was after a journal entry. Entry 0 changes nothing.
+// rewind makes the rest of the request see a case as it was in the past, just after one of its journal entries. The ref
+// parameter identifies the case. Entries are numbered from 1; passing 0 keeps the present view.
 func (c *call) rewind(ref string, entry int64) {
 	if entry > 0 {
 		c.client = c.client.AtEntry(ref, entry)

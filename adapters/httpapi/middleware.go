@@ -19,8 +19,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// protect is the outermost middleware. It sets security headers, rejects foreign hosts and origins, and turns a panic
-// into a 500 response, or aborts a response that has begun.
+// protect is the outermost middleware. It sets the security headers, answers CORS preflight requests from allowed
+// origins, and recovers from a panic in a handler. It rejects requests for an unknown host name. It also rejects
+// requests that could change data, such as a POST, if they come from a site that is not allowed.
 func (s *server) protect(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(inner http.ResponseWriter, r *http.Request) {
 		writer := &statusWriter{ResponseWriter: inner, base: s.base}
@@ -31,33 +32,35 @@ func (s *server) protect(next http.Handler) http.Handler {
 		isAllowedOrigin := s.allowOrigin(writer, r)
 		switch {
 		case !s.servesHost(r.Host):
-			// A foreign name that resolves to this server would make its site's pages same-origin (DNS rebinding).
+			// Prevent DNS rebinding: an attacker could point a host name at this server to make the attacker's pages
+			// same-origin.
 			lang := web.Language(r)
 			problem := newProblem(web.CodeHost, lang)
 			problem.Detail = i18n.T("this host name is not allowed; use the server's public URL, or ask the operator to allow the name").In(lang)
 			s.writeError(writer, r, problem)
 		case isAllowedOrigin && isPreflight(r):
-			// A browser asks whether a page of one of Config.Origins may call the API. It sends no credentials with
-			// that question, so the answer is given here, without authentication.
+			// Answer before authentication, because browsers send no credentials with a preflight request.
 			answerPreflight(writer)
 		case !isAllowedOrigin && !isLookupOfOldBrowser(r) && (isPreflight(r) || s.origins.Check(r) != nil):
-			// Any other site gets no preflight, and may send no unsafe request, which could use a session. An
-			// allowed origin is exempt, because allowOrigin has removed its cookies.
+			// Prevent cross-site request forgery. A request from another site could use an officer's session cookie, so
+			// reject it if it is a preflight or could change data. An allowed origin is exempt, because allowOrigin has
+			// removed its cookies. The public form for looking up a case is exempt in old browsers, where it would
+			// always fail the check.
 			s.reject(writer, r, web.CodeOrigin)
 		default:
 			next.ServeHTTP(writer, r)
 			return
 		}
 
-		// This request did not reach authenticate, which logs all others.
+		// Log the request here, because it did not reach authenticate, which logs all other requests.
 		s.logRequest(r, stateOf(r), writer.status, 0)
 	})
 }
 
-// setCommonHeaders sets the headers that every response begins with, most of them for security.
+// setCommonHeaders sets the default headers of every response: the request ID, caching headers and security headers.
 func (s *server) setCommonHeaders(header http.Header, r *http.Request) {
 	header.Set(requestIDHeader, web.RequestOf(r.Context()).ID)
-	header.Set("Cache-Control", "no-store") // time alone can change any response
+	header.Set("Cache-Control", "no-store") // a response can go stale just because time passes
 	header.Set("Vary", "Accept-Language")
 
 	header.Set("Cross-Origin-Resource-Policy", "same-origin")
@@ -71,7 +74,8 @@ func (s *server) setCommonHeaders(header http.Header, r *http.Request) {
 	}
 }
 
-// recoverPanic logs the panic of a handler, and responds with status 500. It must be deferred directly.
+// recoverPanic recovers from a panic in a handler, logs it, and responds with status 500. If the response has already
+// begun, it aborts the response instead. It must be deferred directly, so that recover works.
 func (s *server) recoverPanic(w *statusWriter, r *http.Request) {
 	failure := recover()
 	if failure == nil {
@@ -86,8 +90,10 @@ func (s *server) recoverPanic(w *statusWriter, r *http.Request) {
 	s.reject(w, r, web.CodeFailed)
 }
 
-// statusWriter records the status of a response. It is 0 until the header is written. The
-// header's paths get the base then.
+// statusWriter is a ResponseWriter that records the response's status, which is 0 until the header is written.
+//
+// It also supports a server that is hosted under a path prefix, such as "/motcua". The base field holds that prefix,
+// which is added to the Location header and to the paths of cookies.
 type statusWriter struct {
 	http.ResponseWriter
 	base   string
@@ -97,7 +103,7 @@ type statusWriter struct {
 func (w *statusWriter) WriteHeader(status int) {
 	w.status = status
 
-	// Doing this here covers the pages as well as the API.
+	// Set a default Retry-After here, so that it covers the pages as well as the API.
 	if status == http.StatusServiceUnavailable && w.Header().Get("Retry-After") == "" {
 		w.Header().Set("Retry-After", "1")
 	}
@@ -109,7 +115,8 @@ func (w *statusWriter) Write(b []byte) (int, error) {
 	if w.status == 0 {
 		w.WriteHeader(http.StatusOK)
 	}
-	if w.status == http.StatusSeeOther && w.base != "" { // http.Redirect adds a link without the base
+	// Drop the body of a redirect, because http.Redirect writes a link without the path prefix.
+	if w.status == http.StatusSeeOther && w.base != "" {
 		return len(b), nil
 	}
 	return w.ResponseWriter.Write(b)
@@ -118,40 +125,42 @@ func (w *statusWriter) Write(b []byte) (int, error) {
 // Unwrap gives http.ResponseController access to the underlying writer.
 func (w *statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// servesHost reports whether host, which may include a port, names this server.
+// servesHost reports whether the server accepts requests for host, which may include a port. It accepts loopback names,
+// the host of [Config.PublicURL], and the names in [Config.Hosts].
 func (s *server) servesHost(host string) bool {
 	u := url.URL{Host: host}
 	is := func(name string) bool { return name != "" && strings.EqualFold(u.Hostname(), name) }
 	return isLoopback(host) || is(s.host) || slices.ContainsFunc(s.Hosts, is)
 }
 
-// isLoopback reports whether host, which may include a port, is a loopback name.
+// isLoopback reports whether host is localhost, 127.0.0.1 or ::1. The host may include a port.
 func isLoopback(host string) bool {
 	u := url.URL{Host: host}
 	return slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, strings.ToLower(u.Hostname()))
 }
 
-// authenticate is the middleware that identifies the caller, with admit, and logs the request afterwards.
+// authenticate is the middleware that identifies the caller, whom handlers can then get from [stateOf]. It also sets a
+// timeout on GET requests, and logs each request when it has finished.
 func (s *server) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		began := time.Now()
 		state := new(requestState)
 		r = r.WithContext(signin.BeginRequest(context.WithValue(r.Context(), requestStateKey{}, state)))
 
-		// Only a GET request gets the time limit of a query. Another method may make a change, and the caller of an
-		// interrupted change would not know how far it got.
+		// Only GET requests get a timeout. Other methods may change data, and after an interruption the caller would
+		// not know how much had been changed.
 		if r.Method == http.MethodGet {
 			ctx, stop := web.WithTimeLimit(r.Context())
 			defer stop()
 			r = r.WithContext(ctx)
 		}
 
-		// If the handler writes nothing, net/http sends 200. If it panics before writing, recoverPanic sends 500, but
-		// only once the request has been logged.
+		// Choose the status to log in case the handler writes none. If the handler returns, net/http sends 200. If it
+		// panics, recoverPanic sends 500, but only after the request has been logged.
 		defaultStatus := http.StatusInternalServerError
 		defer func() {
 			status := defaultStatus
-			// w is the statusWriter of protect, unless a test uses this middleware alone.
+			// The protect middleware wraps w in a statusWriter, but a test may use this middleware alone.
 			if writer, ok := w.(*statusWriter); ok && writer.status != 0 {
 				status = writer.status
 			}
@@ -163,11 +172,14 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 	})
 }
 
-// admit identifies the caller, and passes the request on. It leaves the requests of applicants to servePublic. In the
-// others it rejects a bad token, and a misuse of the header Acting-For, in which a service names the person for whom it
-// acts. It lets anonymous requests through; handlers decide whether they need a caller.
+// admit authenticates the caller, stores the caller in the request's state, and calls the next handler. Anonymous
+// requests are let through, because each handler decides whether it needs a caller. Requests to the applicants' pages
+// and API go to [server.servePublic] instead.
+//
+// An external program may name the officer for whom it acts in the Acting-For header. admit writes an error response if
+// that header is misused, or if the bearer token is invalid.
 func (s *server) admit(next http.Handler, w http.ResponseWriter, r *http.Request) {
-	// Applicants have credentials and limits of their own, and an officer's session must not count here.
+	// Applicants have their own credentials and limits, and an officer's session must be ignored on their routes.
 	if isPublicPage(r.URL.Path) || isApplicantAPI(r.URL.Path) {
 		s.servePublic(next, w, r)
 		return
@@ -186,9 +198,9 @@ func (s *server) admit(next http.Handler, w http.ResponseWriter, r *http.Request
 		return
 	}
 
-	// An anonymous caller gets little time to send a body. A handler may allow more, as that of the setup page does
-	// once it has checked its link. Without a body, net/http is already reading ahead on the connection, and would
-	// cancel the request when the deadline passed.
+	// Give an anonymous caller little time to send a body; a handler may extend the deadline. Set no deadline if there
+	// is no body: net/http is then already reading ahead on the connection, and would cancel the request when the
+	// deadline passed.
 	isAnonymous := state.caller.District == ""
 	if isAnonymous && r.ContentLength != 0 {
 		limitBodyTime(w, bodyTimeout)
@@ -196,18 +208,20 @@ func (s *server) admit(next http.Handler, w http.ResponseWriter, r *http.Request
 	next.ServeHTTP(w, r)
 }
 
-// requestState holds the caller of a request, who changes with a sign-in.
+// requestState records who sent a request. The context holds a pointer to it, so that a handler that signs someone in
+// can update it for the request log.
 type requestState struct {
-	// caller is an officer or a service, or zero.
+	// caller is the authenticated officer or service (an external program). It is zero if there is neither.
 	caller view.Identity
-	// login is the applicant for whom the service acts, or who is signed in to the public pages, or "".
+	// login is the ID of the applicant for whom the service acts, or who is signed in to the public pages. It is "" if
+	// there is no such applicant.
 	login string
 }
 
 type requestStateKey struct{}
 
-// stateOf returns the state that authenticate attached to a request, or a throwaway
-// value if there is none.
+// stateOf returns the record of who sent r, which the authenticate middleware has stored in the context. If there is no
+// such record, stateOf returns a new, empty one.
 func stateOf(r *http.Request) *requestState {
 	state, ok := r.Context().Value(requestStateKey{}).(*requestState)
 	if !ok {
@@ -216,8 +230,11 @@ func stateOf(r *http.Request) *requestState {
 	return state
 }
 
-// Caller returns the officer who sent a request that passed through the handler of [New]. It
-// reports false for an anonymous request, and for a service, which gets no pages.
+// Caller returns the officer who sent the request with the given context. The request must have passed through the
+// handler that [New] returns, as requests to [Config.Pages] do.
+//
+// Caller reports false for an anonymous request. It also reports false for a service (an external program with its own
+// token), because services may not use the pages.
 func Caller(ctx context.Context) (view.Identity, bool) {
 	state, ok := ctx.Value(requestStateKey{}).(*requestState)
 	if !ok || state.caller.Officer == "" || state.caller.Service != nil {
@@ -226,7 +243,8 @@ func Caller(ctx context.Context) (view.Identity, bool) {
 	return state.caller, true
 }
 
-// logRequest reports a finished request to Config.Observe and Config.Log.
+// logRequest reports a finished request to [Config.Observe] and [Config.Log]. It logs the route pattern, the status,
+// the duration and the caller. It omits the URL and an applicant's ID, to keep personal data out of the log.
 func (s *server) logRequest(r *http.Request, state *requestState, status int, took time.Duration) {
 	if s.Observe != nil {
 		s.Observe(r.Pattern, status, took)
@@ -236,10 +254,11 @@ func (s *server) logRequest(r *http.Request, state *requestState, status int, to
 		slog.String("method", r.Method), slog.String("route", r.Pattern),
 		slog.Int("status", status), slog.Int64("ms", took.Milliseconds()),
 	}
-	// An anonymous caller has no district. A service that acts for nobody has no officer, and is logged as the program.
+	// An anonymous caller has no district. An external program that acts on its own behalf has no officer, and is
+	// logged as ActorProgram.
 	if who := &state.caller; who.District != "" {
 		actor := cmp.Or(who.Officer, engine.ActorProgram)
-		if state.login != "" { // an applicant's id is personal, and must not be logged
+		if state.login != "" { // an applicant's ID is personal data, and must not be logged
 			actor = engine.ActorApplicant
 		}
 		attrs = append(attrs, slog.String("who", who.District+"/"+actor), slog.String("channel", string(who.Channel)))

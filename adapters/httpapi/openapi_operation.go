@@ -1,6 +1,7 @@
 package httpapi
 
-// operationDescriptions says of each operation, by its id, what its summary leaves out.
+// operationDescriptions holds the OpenAPI description of each operation, keyed by operation ID. A description adds
+// details to the one-line summary in the operations table.
 var operationDescriptions = map[string]string{
 	"district-list": "Returns each district with its units, officers and procedures.",
 	"district-show": "Returns a list that contains only this district. With `at`, it shows the organisation as it was at that time.",

@@ -19,51 +19,56 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// OpenID configures an OpenID Connect identity provider. The provider is responsible for any second factor. As the
-// redirect URL, register /sign-in/openid/back on this server for officers, and /public/sign-in/back for applicants.
+// OpenID configures sign-in through an OpenID Connect identity provider. The provider is responsible for any second
+// factor.
+//
+// Register a redirect URL on this server with the provider. Its path is /sign-in/openid/back for officers, and
+// /public/sign-in/back for applicants.
 type OpenID struct {
 	// Title is the label of the officers' sign-in button, such as "Tài khoản của tỉnh".
 	Title i18n.Text
-	// Issuer is the provider's URL, under which it publishes its endpoints.
+	// Issuer is the provider's URL, from which its endpoints are discovered.
 	Issuer string
-	// ClientID and ClientSecret are what the provider has issued to this server.
+	// ClientID and ClientSecret are the credentials that the provider has issued to this server.
 	ClientID, ClientSecret string
-	// AuthURL, TokenURL and KeysURL are the endpoints of a provider that does not publish
-	// them. Set all three or none.
+	// AuthURL, TokenURL and KeysURL are the endpoints of a provider that does not support discovery. Set all three or
+	// none.
 	AuthURL, TokenURL, KeysURL string
-	// Claim names the claim that is matched against the logins in district files. The
-	// default is preferred_username. An email is accepted only if the provider has verified
-	// it. Applicants are known by the claim sub instead.
+	// Claim is the ID token's claim that holds an officer's login, as written in the district's configuration. The
+	// default is "preferred_username". The "email" claim is accepted only if the provider has verified the address.
+	// Applicants are always identified by the "sub" claim.
 	Claim string
 }
 
-// openIDAudience is what differs between the sign-in of officers and that of applicants.
+// openIDAudience holds the OpenID Connect settings that differ between officers and applicants. Each group has its own
+// callback path, cookie and scopes.
 type openIDAudience struct {
-	// callbackPath is where the provider sends the browser back to.
+	// callbackPath is the path to which the provider redirects the browser after sign-in.
 	callbackPath string
-	// cookieSuffix names the cookie that lasts while the user is at the provider. It holds
-	// "state/nonce/verifier/next", against which the callback is checked.
+	// cookieSuffix ends the name of a temporary cookie, which is set while the user signs in at the provider. The
+	// cookie holds the random values that are needed to verify the callback, and the page to show afterwards.
 	cookieSuffix string
 	scopes       []string
-	// options are further parameters of the request for authorisation.
+	// options are extra parameters for the authorisation request.
 	options []oauth2.AuthCodeOption
 }
 
-// openIDClient talks to the provider. It discovers the endpoints at the first sign-in,
-// so that the server can start while the provider is down.
+// openIDClient signs users in through one OpenID Connect provider. Unless the endpoints are configured, it discovers
+// them at the first sign-in, so that the server can start while the provider is down.
 type openIDClient struct {
 	OpenID
 	openIDAudience
 	provider atomic.Pointer[oidc.Provider]
 }
 
-// providerTimeout limits each request to the provider.
+// providerTimeout limits each HTTP request to an identity provider.
 const providerTimeout = 10 * time.Second
 
-// newOpenIDClient checks that the configuration is complete, without contacting the provider.
+// newOpenIDClient returns a client for the OpenID Connect provider in config, or ErrInvalid if config is incomplete. It
+// does not contact the provider. The audience parameter holds the settings for either officers or applicants.
 func newOpenIDClient(config *OpenID, audience openIDAudience) (*openIDClient, error) {
-	// Given endpoints replace discovery altogether, so one that is left out would never be found. Issuer and ClientID
-	// are needed either way, because an ID token is verified against them.
+	// Require all endpoints or none, because configuring them turns discovery off. Issuer and ClientID are always
+	// required, because ID tokens are verified against them.
 	hasAllEndpoints := config.AuthURL != "" && config.TokenURL != "" && config.KeysURL != ""
 	hasAnyEndpoint := config.AuthURL != "" || config.TokenURL != "" || config.KeysURL != ""
 	if config.Issuer == "" || config.ClientID == "" || (hasAnyEndpoint && !hasAllEndpoints) {
@@ -74,7 +79,7 @@ func newOpenIDClient(config *OpenID, audience openIDAudience) (*openIDClient, er
 	}
 
 	client := &openIDClient{OpenID: *config, openIDAudience: audience}
-	// Without endpoints, the provider stays nil until discover finds them at the first sign-in.
+	// If no endpoints are configured, client.provider stays nil until the first sign-in calls discover.
 	if hasAllEndpoints {
 		given := oidc.ProviderConfig{
 			IssuerURL: config.Issuer,
@@ -87,15 +92,17 @@ func newOpenIDClient(config *OpenID, audience openIDAudience) (*openIDClient, er
 	return client, nil
 }
 
-// withHTTPClient makes requests to the provider use providerTimeout.
+// withHTTPClient returns a context that makes the oidc and oauth2 packages limit each request to providerTimeout.
 func withHTTPClient(ctx context.Context) context.Context {
 	return oidc.ClientContext(ctx, &http.Client{Timeout: providerTimeout})
 }
 
-// discover returns the provider, and the OAuth2 configuration for a server whose URL is baseURL. Unless the provider's
-// endpoints are known, it fetches them from the issuer and keeps them.
+// discover returns the OpenID Connect provider and the OAuth2 configuration for a sign-in. The baseURL parameter is
+// this server's URL, from which the redirect URL is built. If the provider's endpoints are not yet known, discover
+// fetches them from the issuer and caches them.
 func (c *openIDClient) discover(ctx context.Context, baseURL string) (*oidc.Provider, *oauth2.Config, error) {
-	// There is no lock. While the provider hangs, each sign-in would wait for the timeouts of all those before it.
+	// Concurrent sign-ins may each fetch the endpoints. A lock would prevent that, but if the provider hung, each
+	// sign-in would then wait for the timeouts of all earlier sign-ins.
 	if c.provider.Load() == nil {
 		found, err := oidc.NewProvider(withHTTPClient(ctx), c.Issuer)
 		if err != nil {
@@ -119,8 +126,11 @@ func providerUnavailable(err error) error {
 	}
 }
 
-// redirectToProvider begins a sign-in, which will lead to the page in the parameter next. With an error, it has
-// written nothing.
+// redirectToProvider starts an OpenID Connect sign-in by redirecting the browser to the identity provider. It sets a
+// short-lived cookie with the values that are needed to verify the callback. The cookie also keeps the "next" query
+// parameter, which is the page to show after signing in.
+//
+// If redirectToProvider returns an error, it has written no response.
 func (s *server) redirectToProvider(w http.ResponseWriter, r *http.Request, client *openIDClient) error {
 	_, config, err := client.discover(r.Context(), s.baseURL(r))
 	if err != nil {
@@ -141,9 +151,11 @@ func (s *server) redirectToProvider(w http.ResponseWriter, r *http.Request, clie
 	return nil
 }
 
-// verifyCallback ends the sign-in that the browser has begun. It checks the state, exchanges the code, and returns the
-// page to go to and the verified ID token. Once the state is checked, it returns the page even with an error, so that
-// another sign-in can still lead there.
+// verifyCallback handles the browser's return from an OpenID Connect provider. It checks the state parameter against
+// the sign-in cookie, exchanges the authorisation code, and returns the verified ID token.
+//
+// The next result is the page to show after signing in. Once the state has been checked, next is returned even with an
+// error, so that a second attempt can still lead to that page.
 func (s *server) verifyCallback(
 	w http.ResponseWriter, r *http.Request, client *openIDClient,
 ) (next string, _ *oidc.IDToken, err error) {
@@ -159,12 +171,13 @@ func (s *server) verifyCallback(
 	}
 	code := r.URL.Query().Get("code")
 	tokens, err := config.Exchange(withHTTPClient(r.Context()), code, oauth2.VerifierOption(flow.verifier))
-	// If the provider has refused the code, a new sign-in gets a new one. A server error says nothing about the code.
+	// If the provider refused the code, the user should sign in again. A 5xx status means that the provider is
+	// unavailable.
 	refusal, hasAnswered := errors.AsType[*oauth2.RetrieveError](err)
 	if hasAnswered && refusal.Response.StatusCode < http.StatusInternalServerError {
 		return flow.next, nil, notVerified(err)
 	}
-	if err != nil { // a server error, or no usable answer at all
+	if err != nil { // a 5xx status, or no usable response
 		return flow.next, nil, providerUnavailable(err)
 	}
 
@@ -175,14 +188,17 @@ func (s *server) verifyCallback(
 	return flow.next, idToken, nil
 }
 
-// openIDFlow is what redirectToProvider has left in the browser's cookie for the callback.
+// openIDFlow holds the values of an OpenID Connect sign-in that is in progress. They are kept in a cookie until the
+// provider redirects the browser back.
 type openIDFlow struct {
-	nonce    string // the ID token must repeat it
-	verifier string // of PKCE
+	nonce    string // must match the nonce in the ID token
+	verifier string // the PKCE code verifier
 	next     string // the page to show afterwards, or ""
 }
 
-// readFlow returns the sign-in that this browser has begun. It fails unless the callback has that sign-in's state.
+// readFlow parses the cookie that was set when this browser started an OpenID Connect sign-in. The request is the
+// callback from the provider. readFlow returns an error if the cookie is missing or malformed, or if the request's
+// state parameter does not match the cookie.
 func (c *openIDClient) readFlow(r *http.Request) (openIDFlow, error) {
 	cookie, err := r.Cookie(web.CookieName(r, c.cookieSuffix))
 	if err != nil {
@@ -202,14 +218,15 @@ func (c *openIDClient) readFlow(r *http.Request) (openIDFlow, error) {
 	return openIDFlow{nonce: parts[1], verifier: parts[2], next: localURL(next)}, nil
 }
 
-// signingAlgorithms lists all asymmetric algorithms, because providers do not always
-// advertise the ones they use.
+// signingAlgorithms lists the algorithms that are accepted for an ID token's signature. It includes all asymmetric
+// algorithms, because providers do not always advertise the ones that they use.
 var signingAlgorithms = []string{
 	oidc.RS256, oidc.RS384, oidc.RS512, oidc.PS256, oidc.PS384, oidc.PS512,
 	oidc.ES256, oidc.ES384, oidc.ES512, oidc.EdDSA,
 }
 
-// verifyIDToken returns the ID token, once it has verified the token and its nonce.
+// verifyIDToken extracts the OpenID Connect ID token from the provider's token response, and verifies it. The token
+// must contain the given nonce, which was generated when the sign-in started.
 func (c *openIDClient) verifyIDToken(
 	ctx context.Context, provider *oidc.Provider, tokens *oauth2.Token, nonce string,
 ) (*oidc.IDToken, error) {
@@ -220,7 +237,7 @@ func (c *openIDClient) verifyIDToken(
 		return nil, err
 	}
 
-	// Verify leaves the nonce to its caller. Without this test, a token from another sign-in would be accepted.
+	// Verify does not check the nonce. Without this check, a token from another sign-in would be accepted.
 	if subtle.ConstantTimeCompare([]byte(idToken.Nonce), []byte(nonce)) != 1 {
 		return nil, errors.New("the nonce does not match")
 	}

@@ -9,28 +9,31 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// operation is one route of the API.
+// operation defines one route of the API, as a row of the operations table. The mount function registers the route's
+// handler with the huma framework.
 type operation struct {
 	id      string
 	method  string
 	path    string         // relative to apiPrefix
-	right   auth.Operation // for the reference page; the client checks it
+	right   auth.Operation // the required permission, which the engine enforces
 	mount   func(*server, huma.Operation)
 	summary i18n.Text
 }
 
-// The rights of the operations that are not in the table auth.Rights.
+// Values of operation.right for operations that need none of the permissions in auth.Rights.
 const (
-	// anybody needs no sign-in.
+	// anybody marks an operation that needs no authentication.
 	anybody auth.Operation = "anybody"
-	// portals are services that act for applicants.
+	// portals marks an operation for external programs, such as a citizens' portal, that act for applicants.
 	portals auth.Operation = "portals"
-	// applicants come through such a service, or with a receipt.
+	// applicants marks an operation that an applicant can call through such a program, or directly with the case number
+	// and code from their receipt.
 	applicants auth.Operation = "applicants"
 )
 
-// operations defines the routes, the OpenAPI description and the reference page, which
-// keeps this order.
+// operations lists all operations of the API. The routes, the OpenAPI description and the reference page are generated
+// from it. The reference page shows the operations in this order. The comment above each group names the file that
+// holds its handlers.
 var operations = []operation{
 	// district.go
 	{

@@ -17,8 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// showPassword shows the form for setting a password by invitation or, without an
-// invitation, for changing one's own.
+// showPassword handles GET /password. If the URL carries an invitation (the secret of a single-use link for setting a
+// password), it shows the form for setting that password. Otherwise it shows the form with which the signed-in officer
+// changes their password.
 func (s *server) showPassword(w http.ResponseWriter, r *http.Request) {
 	if invitation := r.URL.Query().Get("invitation"); invitation != "" {
 		s.showInvitation(w, r, invitation, nil)
@@ -27,6 +28,8 @@ func (s *server) showPassword(w http.ResponseWriter, r *http.Request) {
 	s.showPasswordChange(w, r, nil)
 }
 
+// showPasswordChange shows the form with which the signed-in officer changes their password. A non-nil formErr is the
+// error from the previous attempt. A visitor who is not signed in is redirected to the sign-in page.
 func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, formErr error) {
 	who, signedIn := Caller(r.Context())
 	if !signedIn {
@@ -44,8 +47,9 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 	s.renderSignIn(w, r, http.StatusOK, page, cmp.Or(formErr, err))
 }
 
-// passwordPage tells when the officer's password was set, and who invited them. After an error, the page holds what
-// was read until then.
+// passwordPage returns the template data for the form with which an officer changes their password. The form shows when
+// the current password was set. If it was set through an invitation link, the form also shows who issued the link. On
+// an error, the returned data may be partly filled in.
 func (s *server) passwordPage(r *http.Request, who view.Identity) (page signInPage, err error) {
 	info, err := s.Access.PasswordInfo(r.Context(), who)
 	if err != nil {
@@ -57,7 +61,7 @@ func (s *server) passwordPage(r *http.Request, who view.Identity) (page signInPa
 	if err != nil {
 		return page, err
 	}
-	if info.By.Officer == "" { // they changed it themselves, or were invited from the command line
+	if info.By.Officer == "" { // the officer changed the password, or was invited from the command line
 		return page, nil
 	}
 
@@ -66,15 +70,20 @@ func (s *server) passwordPage(r *http.Request, who view.Identity) (page signInPa
 	return page, err
 }
 
-// The seed of the second factor that an invitation offers is kept in a cookie, so that a reload
-// or a wrong code shows the same QR code on any node. It lasts seedLifetime seconds after the page was
-// last shown, because the next person at that browser would be offered the same factor.
+// An officer who opens an invitation link is shown a QR code for setting up an authenticator app. The key in the QR
+// code is derived from a random seed. A cookie keeps the seed, so that a reload or a failed attempt shows the same QR
+// code, whichever server responds.
+//
+// The cookie expires seedLifetime seconds after the page was last shown, so that the next person at that browser is not
+// offered the same key.
 const (
 	seedCookieSuffix = "-factor"
 	seedLifetime     = 15 * 60
 )
 
-// factorSeed returns the seed that the browser holds, or "".
+// factorSeed returns the random seed that [server.showInvitation] saved in a cookie, or "" if there is none. An invited
+// officer's key for their authenticator app is derived from this seed, so the same seed gives the same key after a
+// reload.
 func (s *server) factorSeed(r *http.Request) string {
 	c, err := r.Cookie(web.CookieName(r, seedCookieSuffix))
 	if err != nil {
@@ -83,11 +92,14 @@ func (s *server) factorSeed(r *http.Request) string {
 	return c.Value
 }
 
-// showInvitation shows the form of an invitation, with formErr if an attempt has failed. With the form it sets or
-// renews the cookie that has the seed of the second factor. An invalid link gets the sign-in page with an error.
+// showInvitation shows the page on which an invited officer sets a password and scans a QR code for a second factor.
+// The secret parameter comes from the invitation link. A non-nil formErr is the error from the previous attempt.
+//
+// showInvitation also sets a cookie, so that a reload shows the same QR code. If the link is invalid, it shows the
+// sign-in page with an error instead.
 func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret string, formErr error) {
 	invitation, err := s.Access.Invitation(r.Context(), secret, s.factorSeed(r))
-	// The error's own hint is to sign in again, which does not help a visitor who needs a link to set a password.
+	// Replace the error, because its hint to sign in again does not help a visitor who has no password yet.
 	if errors.Is(err, errs.ErrUnauthenticated) {
 		err = &errs.Error{
 			Kind:    errs.ErrUnauthenticated,
@@ -99,7 +111,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		return
 	}
 
-	// The link is valid. A failure from here on is the server's, so it gets a plain error and no sign-in form.
+	// The link is valid, so any later failure is a server error. Report it without the sign-in form.
 	factorURL, err := url.Parse(invitation.FactorURL)
 	if err != nil {
 		s.writeError(w, r, err)
@@ -117,7 +129,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		return
 	}
 	person := rosters[invitation.District].People[invitation.Officer]
-	// An officer to whom the district file gives no login signs in with their id, so the page shows that instead.
+	// An officer who has no configured login signs in with their ID, so show the ID instead.
 	page := signInPage{
 		Invitation:  secret,
 		Login:       cmp.Or(person.Login, invitation.Officer),
@@ -134,7 +146,9 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 	s.renderSignIn(w, r, http.StatusOK, page, formErr)
 }
 
-// setPassword handles both forms of showPassword.
+// setPassword handles POST /password. If the form carries the secret of an invitation link, it sets the invited
+// officer's password and signs the officer in. Otherwise it changes the password of the officer who is already signed
+// in.
 func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	if !s.parseForm(w, r) {
 		return
@@ -154,7 +168,8 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, s.landingURL(localURL(r.PostForm.Get("next"))), http.StatusSeeOther)
 }
 
-// submitPasswordChange handles the form with which officers change their own password. The form is parsed already.
+// submitPasswordChange handles the form with which a signed-in officer changes their password. It redirects on success,
+// and otherwise shows a form with the error. The caller must already have parsed the form.
 func (s *server) submitPasswordChange(w http.ResponseWriter, r *http.Request) {
 	who, signedIn := Caller(r.Context())
 	if !signedIn {
@@ -173,7 +188,8 @@ func (s *server) submitPasswordChange(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, s.landingURL(""), http.StatusSeeOther)
 }
 
-// acceptInvitation sets the posted password, and signs the invited officer in.
+// acceptInvitation sets an invited officer's password from the posted form, and signs the officer in. The invitation
+// parameter is the secret from the single-use link that the officer was given.
 func (s *server) acceptInvitation(w http.ResponseWriter, r *http.Request, invitation string) error {
 	password := r.PostForm.Get("password")
 	code := stripSpaces(r.PostForm.Get("code"))
@@ -189,8 +205,9 @@ func (s *server) acceptInvitation(w http.ResponseWriter, r *http.Request, invita
 	return s.replaceSession(w, r, secret, who)
 }
 
-// changePassword changes an officer's password. That ends their sessions, so a caller
-// who used a session gets a new one. The password stays changed even if that session cannot be started.
+// changePassword checks an officer's current password and one-time code, and then sets newPassword. A password change
+// ends all of the officer's sessions, so a caller who used a session gets a new session cookie. The password stays
+// changed even if the new session cannot be started.
 func (s *server) changePassword(
 	w http.ResponseWriter, r *http.Request, who view.Identity, password, code, newPassword string,
 ) error {

@@ -18,7 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// newProblem returns the problem for a code, with the title as its detail.
+// newProblem returns an RFC 9457 error response for an error code, such as [web.CodeDenied]. The code determines the
+// status and the title. Detail is set to the title, and callers may replace it with a more specific message.
 func newProblem(code string, lang i18n.Lang) *wire.Problem {
 	title := web.Title(code).In(lang)
 	return &wire.Problem{
@@ -30,7 +31,8 @@ func newProblem(code string, lang i18n.Lang) *wire.Problem {
 	}
 }
 
-// completeProblem completes a problem as the response to a request.
+// completeProblem adds the request ID to an error response, and puts the server's path prefix before its Type URL. It
+// modifies and returns problem. Call it once, just before the response is sent.
 func completeProblem(problem *wire.Problem, r *http.Request) *wire.Problem {
 	request := web.RequestOf(r.Context())
 	problem.Type = request.Base + problem.Type
@@ -38,7 +40,8 @@ func completeProblem(problem *wire.Problem, r *http.Request) *wire.Problem {
 	return problem
 }
 
-// invalid returns the problem for a bad value at the given place in the input.
+// invalid returns an error response for an invalid value in the request. The place parameter is the value's location,
+// such as "query.on". The message is translated into the caller's language.
 func (c *call) invalid(place string, msg i18n.Msg, args ...any) *wire.Problem {
 	problem := newProblem(web.CodeInvalid, c.lang)
 	problem.Place = place
@@ -46,9 +49,11 @@ func (c *call) invalid(place string, msg i18n.Msg, args ...any) *wire.Problem {
 	return problem
 }
 
-// toProblem converts an error to a problem in the caller's language, and redacts the messages that may quote the
-// input. A problem is returned as it is. The details of an unexpected server error are not returned; they are logged
-// unless the request's context has ended.
+// toProblem converts err into an RFC 9457 error response in the caller's language. If err is already a [wire.Problem],
+// it is returned unchanged.
+//
+// Values from the request are removed from the message, because they may be personal data. The details of an unexpected
+// server error are logged instead of being returned, and nothing is logged if the client has disconnected.
 func (c *call) toProblem(err error) *wire.Problem {
 	if problem, ok := errors.AsType[*wire.Problem](err); ok {
 		return problem
@@ -56,7 +61,7 @@ func (c *call) toProblem(err error) *wire.Problem {
 	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		return c.refusalProblem(refused)
 	}
-	// Once the time limit of a query has ended its context, err may be anything that this caused.
+	// Check for the request's timeout directly, because the cancelled context may have caused any kind of error.
 	if web.IsOutOfTime(c.ctx()) {
 		problem := newProblem(web.CodeUnavailable, c.lang)
 		problem.Detail = web.TookTooLong.In(c.lang)
@@ -65,15 +70,18 @@ func (c *call) toProblem(err error) *wire.Problem {
 
 	code, _ := web.Classify(err)
 	problem := newProblem(code, c.lang)
-	if lost, ok := errors.AsType[*engine.LostError](err); ok { // tell the client of a feed where to resume
+	// A database restore or failover has lost journal entries that a client of the event feed had already seen. Tell
+	// the client where to resume.
+	if lost, ok := errors.AsType[*engine.LostError](err); ok {
 		problem.Position = &lost.Shared.Position
 		problem.After = lost.Shared.String()
 		problem.Detail = i18n.ErrorText(err).In(c.lang)
 		return problem
 	}
 
-	// An untrusted clock and a restore that awaits approval have the status of a server error. But they are known
-	// states and no faults of the program, so the caller is told why the server refuses, and nothing is logged.
+	// The engine may refuse to work because the system clock seems wrong, or because a restored database awaits an
+	// administrator's approval. Both have a 5xx status but are not bugs, so tell the caller the reason, and log
+	// nothing.
 	if web.IsClockUntrusted(err) || code == web.CodeUnapproved {
 		problem.Detail = i18n.ErrorText(err).In(c.lang)
 		return problem
@@ -92,7 +100,7 @@ func (c *call) toProblem(err error) *wire.Problem {
 		problem.Detail = problem.FieldErrors[0].Detail
 		return problem
 	}
-	// An error without a translation keeps the title of its code, which is in the caller's language.
+	// If the error has no translation, keep the title of its code, which is in the caller's language.
 	message := problem.Detail
 	if translatable, ok := errors.AsType[i18n.Error](err); ok {
 		message = translatable.Text().In(c.lang)
@@ -101,7 +109,9 @@ func (c *call) toProblem(err error) *wire.Problem {
 	return problem
 }
 
-// fileDiagnostics returns the redacted faults of a YAML file in the body, each with its line and column as its place.
+// fileDiagnostics converts the errors in an uploaded YAML file into the field errors of an error response. Each
+// location has the form "body:LINE:COLUMN". Text that a message quotes from the file is removed, because it may be
+// personal data.
 func (c *call) fileDiagnostics(fileErr *source.Error) (diags []wire.InvalidInput) {
 	for _, diag := range fileErr.Diagnostics {
 		message, _ := c.redact(diag.Text().In(c.lang), nil)
@@ -114,7 +124,9 @@ func (c *call) fileDiagnostics(fileErr *source.Error) (diags []wire.InvalidInput
 	return diags
 }
 
-// refusalProblem converts a procedure's refusal of a command.
+// refusalProblem returns the error response for a command that the case's procedure does not allow. The response gives
+// the reason, the actions (events) that are allowed instead, and any errors in individual fields. Values from the
+// request are removed from the messages, because they may be personal data.
 func (c *call) refusalProblem(refused *errs.RefusedError) *wire.Problem {
 	r := refused.Detail
 	p := newProblem(string(r.Code), c.lang)
@@ -130,13 +142,15 @@ func (c *call) refusalProblem(refused *errs.RefusedError) *wire.Problem {
 	return p
 }
 
-// maxDiagnostics limits the errors of the input in one problem.
+// maxDiagnostics limits the number of field errors in the response to a refused command or to a request that fails
+// validation.
 const maxDiagnostics = 100
 
-// transform is huma's response hook. It turns a document into text if the caller prefers text/plain and the document
-// has such a form, and huma's validation errors into a Problem.
+// transform is a hook that the huma framework calls on each response body before encoding it. If the caller prefers
+// text/plain and the body has a text form, transform returns that text. It also converts the framework's validation
+// errors into a [wire.Problem], and adds the request ID to error responses.
 func (s *server) transform(ctx huma.Context, _ string, body any) (any, error) {
-	c := ctx.Context().Value(callKey{}).(*call) // huma responds only to requests that beginCall has passed on
+	c := ctx.Context().Value(callKey{}).(*call) // always set, because beginCall runs before huma writes any response
 
 	if s.prefersPlainText(ctx) {
 		if text, ok := render.TextOf(body, c.lang); ok {
@@ -154,7 +168,7 @@ func (s *server) transform(ctx huma.Context, _ string, body any) (any, error) {
 	return body, nil
 }
 
-// prefersPlainText reports whether the Accept header of a request selects text/plain.
+// prefersPlainText reports whether content negotiation on the request's Accept header selects text/plain.
 func (s *server) prefersPlainText(ctx huma.Context) bool {
 	mediaType, err := s.api.Negotiate(ctx.Header("Accept"))
 	if err != nil {
@@ -163,7 +177,8 @@ func (s *server) prefersPlainText(ctx huma.Context) bool {
 	return mediaType == "text/plain"
 }
 
-// validationProblem converts the faults that huma found in the input.
+// validationProblem converts the huma framework's error for an invalid request into this API's error response, in the
+// caller's language. The response lists up to maxDiagnostics field errors.
 func (c *call) validationProblem(invalid *huma.ErrorModel) *wire.Problem {
 	if invalid.Status == http.StatusUnsupportedMediaType {
 		problem := newProblem(web.CodeContentType, c.lang)
@@ -171,7 +186,7 @@ func (c *call) validationProblem(invalid *huma.ErrorModel) *wire.Problem {
 		return problem
 	}
 
-	// huma responds with 400 to a body that is missing or cannot be parsed, and with 422 to one against the schema.
+	// huma uses status 400 for a body that is missing or cannot be parsed, and 422 for a body that violates the schema.
 	code := web.CodeInvalid
 	if invalid.Status == http.StatusBadRequest {
 		code = web.CodeBody
@@ -180,7 +195,7 @@ func (c *call) validationProblem(invalid *huma.ErrorModel) *wire.Problem {
 
 	for _, detail := range invalid.Errors[:min(maxDiagnostics, len(invalid.Errors))] {
 		diag := c.translateValidation(detail)
-		// The first fault with a place also serves as the problem's own place and detail.
+		// The first field error that has a location also supplies the Place and Detail of the whole response.
 		if problem.Place == "" {
 			problem.Place = diag.Place
 			problem.Detail = diag.Detail
@@ -190,18 +205,19 @@ func (c *call) validationProblem(invalid *huma.ErrorModel) *wire.Problem {
 	return problem
 }
 
-// problemFor converts an error that occurred outside any operation.
+// problemFor is like [call.toProblem], for an error that occurred outside any API operation, such as in middleware.
 func (s *server) problemFor(r *http.Request, lang i18n.Lang, err error) *wire.Problem {
 	c := &call{server: s, r: r, lang: lang, operation: &huma.Operation{}}
 	return c.toProblem(err)
 }
 
-// reject responds with the plain problem for a code.
+// reject writes the standard error response for an error code, such as [web.CodeNoRoute].
 func (s *server) reject(w http.ResponseWriter, r *http.Request, code string) {
 	s.writeError(w, r, newProblem(code, web.Language(r)))
 }
 
-// writeError responds with the problem for an error, without going through huma.
+// writeError converts err into an RFC 9457 error response, and writes it to w as JSON. It is for code that writes its
+// own response, such as middleware and the sign-in pages. The handlers of API operations return their errors instead.
 func (s *server) writeError(w http.ResponseWriter, r *http.Request, err error) {
 	problem := completeProblem(s.problemFor(r, web.Language(r), err), r)
 

@@ -74,7 +74,8 @@ func (c *call) adopt(
 	}
 
 	if body.Calendar != "" {
-		// Adopt checks the right too, but a caller who lacks it should not make the server parse a file first.
+		// Adopt also checks the permission, but check it first so that an unauthorised caller cannot make the server
+		// parse a file.
 		if err := c.client.Can(c.ctx(), auth.OpProcedureAdopt, ""); err != nil {
 			return admin.Effect{}, err
 		}
@@ -84,9 +85,12 @@ func (c *call) adopt(
 		}
 	}
 
-	// InDistrict("") widens the scope to all districts. Otherwise a body that names none would mean the caller's own
-	// only. If a standard refuses, Adopt returns the details beside the error. For a dry run, those are the answer.
-	// An ErrInvalid without districts is about the request itself, such as fields that contradict each other.
+	// InDistrict("") widens the scope to all districts. Otherwise a request that lists no districts would apply only to
+	// the caller's district.
+	//
+	// If the adoption is refused, Adopt returns the obstacles together with ErrInvalid, and a dry run responds with
+	// those obstacles. An ErrInvalid without districts means that the request itself is invalid, for example because
+	// its fields contradict each other.
 	doc, err = admin.For(c.client.InDistrict("")).Adopt(c.ctx(), adoption)
 	isRefused := errors.Is(err, errs.ErrInvalid) && doc.Districts != nil
 	if adoption.DryRun && isRefused {

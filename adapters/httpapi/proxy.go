@@ -15,11 +15,14 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 )
 
-// basePath matches the paths that a public URL may have. They need no escaping anywhere.
+// basePath matches the paths that [Config.PublicURL] may have. It allows only characters that never need escaping.
 var basePath = regexp.MustCompile(`^(/[A-Za-z0-9._~-]+)*$`)
 
-// ParsePublicURL parses Config.PublicURL, and returns it without a final slash. It reports false
-// unless the address has the scheme http or https, a host, and at most a plain path.
+// ParsePublicURL parses and validates an address for [Config.PublicURL], such as "https://example.vn/motcua". It
+// removes a trailing slash.
+//
+// It reports false unless the address has the scheme http or https, and a host. An optional path must be clean and need
+// no escaping. A user name, a query and a fragment are not allowed.
 func ParsePublicURL(address string) (*url.URL, bool) {
 	u, err := url.Parse(strings.TrimSuffix(address, "/"))
 	if err != nil {
@@ -32,13 +35,17 @@ func ParsePublicURL(address string) (*url.URL, bool) {
 	return u, isWeb && !hasExtras && isCleanPath && basePath.MatchString(u.EscapedPath())
 }
 
-// arrive returns a request as the handlers see it: with an id, with the client's IP address as RemoteAddr if the
-// connection has one, and without the base in its path. A proxy may have removed the base already.
+// arrive prepares an incoming request for the handlers, and returns the modified copy. It assigns a request ID, and
+// sets RemoteAddr to the client's IP address, looking past trusted proxies.
+//
+// If the server is hosted under a path prefix (s.base), such as "/motcua", arrive also removes that prefix from the
+// path, unless a proxy has already done so.
 func (s *server) arrive(r *http.Request) *http.Request {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	hasPeer := err == nil // false on a Unix socket, for example
 
-	// The id goes into the log and the response, so only a trusted proxy may choose it, and only from safe characters.
+	// The request ID appears in the log and the response. Accept an ID only from a trusted proxy, and only with safe
+	// characters.
 	id := r.Header.Get(requestIDHeader)
 	if !s.isProxy(peer.Addr()) || !plainID().MatchString(id) {
 		id = fmt.Sprintf("%016x", rand.Uint64())
@@ -50,7 +57,7 @@ func (s *server) arrive(r *http.Request) *http.Request {
 		r.RemoteAddr = s.clientAddress(peer.Addr(), r.Header).String()
 	}
 
-	// The base must match whole segments: /motcua2 is not under /motcua.
+	// The prefix must match whole segments: /motcua2 is not under /motcua.
 	rest, hasPrefix := strings.CutPrefix(r.URL.Path, s.base)
 	isUnderBase := hasPrefix && (rest == "" || rest[0] == '/')
 	if s.base != "" && isUnderBase {
@@ -64,12 +71,13 @@ func (s *server) arrive(r *http.Request) *http.Request {
 
 const requestIDHeader = "X-Request-Id"
 
-// plainID matches the ids of a proxy that are safe to repeat in the log and in a response.
+// plainID matches a request ID from a proxy that is safe to repeat in the log and in a response.
 var plainID = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^[A-Za-z0-9._-]{1,64}$`)
 })
 
-// isProxy reports whether the server trusts what a machine says about a request.
+// isProxy reports whether address belongs to a trusted proxy, whose X-Forwarded-For and X-Request-Id headers may be
+// used. If [Config.TrustedProxies] is empty, only loopback addresses are trusted.
 func (s *server) isProxy(address netip.Addr) bool {
 	address = address.Unmap().WithZone("")
 	if len(s.TrustedProxies) == 0 {
@@ -78,8 +86,9 @@ func (s *server) isProxy(address netip.Addr) bool {
 	return slices.ContainsFunc(s.TrustedProxies, func(trusted netip.Prefix) bool { return trusted.Contains(address) })
 }
 
-// clientAddress follows X-Forwarded-For back from the peer, to the first address that is not a
-// trusted proxy. Whatever stands before that, the client may have made up.
+// clientAddress returns the IP address of the client that sent a request, possibly through proxies. It starts from
+// peer, the address of the connection, and reads X-Forwarded-For from right to left until it finds an address that is
+// not a trusted proxy. Addresses further left are ignored, because the client may have forged them.
 func (s *server) clientAddress(peer netip.Addr, header http.Header) netip.Addr {
 	hops := strings.Split(strings.Join(header.Values("X-Forwarded-For"), ","), ",")
 	for _, hop := range slices.Backward(hops) {
@@ -103,7 +112,9 @@ func parseForwardedHop(hop string) (netip.Addr, error) {
 	return netip.ParseAddr(hop)
 }
 
-// rebaseHeader puts the base before the path of a redirect and of each cookie.
+// rebaseHeader adds the server's path prefix, base, to the Location header and to the path of each cookie in h.
+// Handlers write these paths as if the server were hosted at the root. For example, with the prefix "/motcua", a
+// redirect to "/sign-in" becomes "/motcua/sign-in".
 func rebaseHeader(h http.Header, base string) {
 	if base == "" {
 		return

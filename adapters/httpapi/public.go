@@ -13,43 +13,48 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// publicHome is the first of the public pages, and the others lie under it.
+// publicHome is the home page for applicants. Their other pages, except /lookup, are under this path.
 const publicHome = "/public"
 
-// isPublicPage reports whether a path belongs to Config.Public, or to the sign-in to those pages.
+// isPublicPage reports whether path is one of the pages for applicants, including their sign-in routes.
 func isPublicPage(path string) bool {
 	return path == publicHome || strings.HasPrefix(path, publicHome+"/") || path == "/lookup"
 }
 
-// isLookupOfOldBrowser reports whether a request is the look-up form from a browser that does not say where it was. No
-// page sends a referrer, so its origin is hidden too. The form can do no more there than a link to /lookup can.
+// isLookupOfOldBrowser reports whether r may be the public form for looking up a case, posted by an old browser. Such a
+// request is exempt from the cross-origin check, which it would always fail. An old browser sends no Sec-Fetch-Site
+// header, and the server's no-referrer policy makes its Origin "null".
+//
+// The exemption is safe, because the form can do no more than a link to /lookup can.
 func isLookupOfOldBrowser(r *http.Request) bool {
 	isFromNowhere := r.Header.Get("Origin") == "null" && r.Header.Get("Sec-Fetch-Site") == ""
 	return isFromNowhere && r.Method == http.MethodPost && r.URL.Path == "/lookup"
 }
 
-// The requests of applicants that may be in progress at once. Each has bounded memory, so these numbers bound what the
-// public can occupy. They are far below the connections of a server, which leaves the rest to the staff.
+// Limits on concurrent requests from applicants. Each request uses a bounded amount of memory, so these limits bound
+// the memory that the public can occupy. They are far below the number of connections that a server can handle, which
+// leaves room for officers.
 const (
-	// maxPublicRequests is for the public pages and for receipts, which anybody on the internet can try.
+	// maxPublicRequests is the total for requests without a token, which anybody on the internet can send.
 	maxPublicRequests = 256
-	// maxRequestsPerAddress keeps one client from taking all of those.
+	// maxRequestsPerAddress is one client address's share of maxPublicRequests.
 	maxRequestsPerAddress = 32
-	// maxPortalRequests is for services, so that a flood of strangers does not shut a province's portal out.
+	// maxPortalRequests is the total for portals, which are external programs with a token. It is separate so that a
+	// flood of anonymous requests cannot shut portals out.
 	maxPortalRequests = 256
-	// maxRequestsPerPortal keeps one service from taking all of those.
+	// maxRequestsPerPortal is one portal's share of maxPortalRequests.
 	maxRequestsPerPortal = 128
-	// maxRequestsPerLogin keeps one user of a portal from taking all of that portal's.
+	// maxRequestsPerLogin is one applicant's share of a portal's requests.
 	maxRequestsPerLogin = 32
-	// maxRequestsWhenCrowded takes the place of the limit for an address or a login once a quarter of the requests are
-	// in progress. So a few senders cannot take the rest.
+	// maxRequestsWhenCrowded replaces the limit per address or per applicant once a quarter of the total is in use, so
+	// that a few senders cannot take the rest.
 	maxRequestsWhenCrowded = 2
 )
 
-// quota limits the requests that are in progress, in total and for each sender. It is safe for concurrent use.
+// quota limits the number of concurrent requests, both in total and for each sender. It is safe for concurrent use.
 type quota struct {
 	maxTotal, maxPerSender int
-	maxWhenCrowded         int // for each sender, from a quarter of maxTotal on
+	maxWhenCrowded         int // replaces maxPerSender while at least a quarter of maxTotal is in use
 
 	mu       sync.Mutex
 	total    int
@@ -65,8 +70,10 @@ func newQuota(maxTotal, maxPerSender, maxWhenCrowded int) *quota {
 	}
 }
 
-// take counts a request and returns true, unless a limit is reached. It never waits, because a queue would hold the
-// memory and the connections that the limits are meant to save.
+// take reserves a slot for a request from sender, and reports false if the total limit or the sender's limit has been
+// reached. After a successful take, the caller must call release when the request ends.
+//
+// take never waits, because queued requests would hold the memory and connections that the limits are meant to save.
 func (q *quota) take(sender string) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -83,7 +90,7 @@ func (q *quota) take(sender string) bool {
 	return true
 }
 
-// release undoes take when the request has ended.
+// release frees the slot that take reserved for a request from sender.
 func (q *quota) release(sender string) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -95,11 +102,15 @@ func (q *quota) release(sender string) {
 	}
 }
 
-// servePublic passes a request for the public pages or the applicant's API to next, within the limits above. It never
-// reads an officer's session, so no page of another site can use one here.
+// servePublic is the middleware for the pages and the API that applicants use. It limits concurrent requests,
+// identifies the applicant or the portal that acts for them, and calls next. If a limit has been reached, it responds
+// with status 503.
+//
+// It never reads an officer's session cookie, so a page of another site cannot use that session through these routes.
 func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.Request) {
-	// The body gets little time. A handler allows more for an upload, once it knows the applicant. Without a body,
-	// net/http is already reading ahead on the connection, and would cancel the request when the deadline passed.
+	// Give the client little time to send a body. A handler allows more for an upload, once it has identified the
+	// applicant. Set no deadline if there is no body: net/http is then already reading ahead on the connection, and
+	// would cancel the request when the deadline passed.
 	if r.ContentLength != 0 {
 		limitBodyTime(w, bodyTimeout)
 		body := &watchedBody{ReadCloser: r.Body}
@@ -107,8 +118,8 @@ func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.R
 		defer body.abandon(w)
 	}
 
-	// A request counts against the quota of its address, unless a service, such as a portal, sends it to the API with
-	// its token. The pages are for browsers, so a token is ignored there.
+	// Count the request against the quota of its IP address, unless it is an API request with a portal's token. The
+	// pages are for browsers, so a token is ignored there.
 	state := stateOf(r)
 	limits := s.publicQuota
 	sender := networkOf(r.RemoteAddr)
@@ -128,7 +139,7 @@ func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.R
 	}
 	defer limits.release(sender)
 
-	// All users of a portal share its quota, so each of them is limited too.
+	// All users of a portal share the portal's quota, so limit each user too.
 	if isForPortalsUser := state.login != ""; isForPortalsUser {
 		user := sender + " " + state.login
 		isAdmitted = s.loginQuota.take(user)
@@ -139,8 +150,8 @@ func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.R
 		defer s.loginQuota.release(user)
 	}
 
-	// An applicant's session counts only on the pages; the API takes a token or a receipt. A server that offers
-	// applicants no sign-in ignores their cookie.
+	// An applicant's session cookie is valid only on the pages, because the API has its own credentials. Ignore the
+	// cookie if this server offers applicants no sign-in.
 	if !isAPI(r) && s.hasApplicantSignIn() {
 		var err error
 		state.login, err = s.identifyApplicant(r)
@@ -152,8 +163,9 @@ func (s *server) servePublic(next http.Handler, w http.ResponseWriter, r *http.R
 	next.ServeHTTP(w, r)
 }
 
-// networkOf returns a client's address or, for IPv6, its /64 network, all of whose addresses one user controls.
-// Package signin counts failures by the same rule, in a function that is no part of its interface.
+// networkOf returns the key under which a client's concurrent requests are counted and limited. For IPv4, the key is
+// the client's address. For IPv6, it is the /64 network, because one user usually controls all of its addresses.
+// Package signin groups failed sign-ins by the same rule.
 func networkOf(client string) string {
 	address, err := netip.ParseAddr(client)
 	if err != nil { // a Unix socket, for example
@@ -165,7 +177,8 @@ func networkOf(client string) string {
 	return netip.PrefixFrom(address, 64).Masked().String()
 }
 
-// rejectAsBusy responds with status 503, and frees the connection. A person gets a sentence and a program a problem.
+// rejectAsBusy responds with status 503 and closes the connection. It is called when too many requests from applicants
+// are in progress. An API request gets a JSON error, and a request for a page gets plain text.
 func (s *server) rejectAsBusy(w http.ResponseWriter, r *http.Request) {
 	busy := i18n.T("The server is busy. Please try again in a moment.")
 	w.Header().Set("Connection", "close")
@@ -180,7 +193,7 @@ func (s *server) rejectAsBusy(w http.ResponseWriter, r *http.Request) {
 	s.writeError(w, r, problem)
 }
 
-// watchedBody is the body of a request, and knows whether it has been read to its end.
+// watchedBody wraps a request body, and records whether it has been read to the end.
 type watchedBody struct {
 	io.ReadCloser
 	isRead bool
@@ -194,15 +207,18 @@ func (b *watchedBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// abandon leaves a second for the part of the body that the handler has not read. net/http waits for that part after
-// the handler has returned, when no quota counts the request any more.
+// abandon limits the wait for a request body that the handler did not finish reading. Call it after the handler has
+// returned. The client then has one more second to send the rest.
+//
+// Without this deadline, net/http would keep waiting for a slow client, whose request no longer counts against any
+// concurrency limit.
 func (b *watchedBody) abandon(w http.ResponseWriter) {
 	if !b.isRead {
 		limitBodyTime(w, time.Second)
 	}
 }
 
-// limitBodyTime sets how long the rest of a request's body may take.
+// limitBodyTime sets a deadline for reading the rest of the request body. The limit is counted from now.
 func limitBodyTime(w http.ResponseWriter, limit time.Duration) {
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Now().Add(limit)) // not every connection supports deadlines

@@ -20,17 +20,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// inputText is a string or a number from the request and its place there, such as
-// "body.input.copies".
+// inputText is a string or number from a request, together with its location, such as "body.input.copies". These values
+// are collected so that they can be removed from error messages.
 type inputText struct {
 	place, text string
 }
 
-// inputs returns the texts of the request's body, path and query, which redact looks for in messages.
+// inputs returns the values that the caller sent in the request's body, path and query, each with its location. The
+// redact method looks for these values in error messages and removes them, because they may be personal data.
 func (c *call) inputs() []inputText {
 	all := slices.Clone(c.bodyTexts)
 	for _, p := range c.operation.Parameters {
-		if p.In == "path" { // the query is read from the URL below, with any parameter that the operation lacks
+		if p.In == "path" { // query parameters are read from the URL below, so that unknown ones are included
 			all = append(all, inputText{place: "path." + p.Name, text: c.r.PathValue(p.Name)})
 		}
 	}
@@ -38,14 +39,14 @@ func (c *call) inputs() []inputText {
 	for name, values := range c.r.URL.Query() {
 		for _, v := range values {
 			all = append(all, inputText{place: "query." + name, text: v})
-			// A filter is written field=value, and a message may quote its field alone.
+			// A filter is written as field=value, and a message may quote only the field.
 			if field, _, isPair := strings.Cut(v, "="); isPair {
 				all = append(all, inputText{place: "query." + name, text: field})
 			}
 		}
 	}
 
-	// The engine may quote a text as it has normalised it.
+	// Add the NFC form of each value, because the engine may normalise a value before quoting it.
 	for _, input := range all {
 		if composed := norm.NFC.String(input.text); composed != input.text {
 			all = append(all, inputText{place: input.place, text: composed})
@@ -54,7 +55,9 @@ func (c *call) inputs() []inputText {
 	return all
 }
 
-// findInput returns the input that equals text or, failing that, contains it.
+// findInput searches the request's values for a piece of text that an error message quotes. This tells whether the
+// message repeats the caller's input, which may be personal data. It returns the first value that equals the text or,
+// failing that, the first value that contains it.
 func (c *call) findInput(text string) (at inputText, found bool) {
 	inputs := c.inputs()
 	i := slices.IndexFunc(inputs, func(in inputText) bool { return in.text == text })
@@ -67,15 +70,19 @@ func (c *call) findInput(text string) (at inputText, found bool) {
 	return inputs[i], true
 }
 
-// quotedPattern matches a quoted name in a message. Messages always quote the input they
-// echo.
+// quotedPattern matches text in «guillemets» or double quotes. Error messages always quote any input that they repeat.
 var quotedPattern = regexp.MustCompile(`«[^»]*»|"(?:[^"\\]|\\.)+"`)
 
-// redact replaces the caller's input that a message quotes with an ellipsis, because the API guarantees that a problem
-// is safe to log, and the input may be personal. The names that the procedure declares stay, unless machine is nil, as
-// for an error that is no refusal. It also returns the place of one of the quoted inputs, or "" if it finds none.
+// redact removes the caller's input from an error message, by replacing each quoted value from the request with "…".
+// The input may be personal data, and the API guarantees that error responses are safe to log.
+//
+// The machine parameter is the case's procedure, or nil. Names that the procedure declares, such as those of its form
+// fields, are not personal data and are kept.
+//
+// The place result says where the request holds a quoted value, such as "body.input.copies". It is "" if no such value
+// was found.
 func (c *call) redact(message string, machine *procedure.Machine) (redacted, place string) {
-	// An input with a closing mark of its own would end its quotation early for quotedPattern, so it goes first.
+	// Replace values that contain "»" first, because quotedPattern would end their quotation too early.
 	for _, input := range c.inputs() {
 		if !strings.Contains(input.text, "»") {
 			continue
@@ -89,15 +96,15 @@ func (c *call) redact(message string, machine *procedure.Machine) (redacted, pla
 
 	redacted = quotedPattern.ReplaceAllStringFunc(message, func(quoted string) string {
 		name := strings.Trim(quoted, "«»")
-		if unquoted, err := strconv.Unquote(quoted); err == nil { // it is in double quotes, with escapes
+		if unquoted, err := strconv.Unquote(quoted); err == nil { // the text is in double quotes, and may have escapes
 			name = unquoted
 		}
 
 		input, isInput := c.findInput(name)
-		if !isInput { // it may be a title, for example
+		if !isInput { // not from the request; a title, for example
 			return quoted
 		}
-		// A declared name is no secret, so it may stay in the message, and in the place too.
+		// A name that the procedure declares is not secret, so keep it in both the message and the location.
 		if isDeclared(machine, name) {
 			place = cmp.Or(place, input.place)
 			return quoted
@@ -106,8 +113,8 @@ func (c *call) redact(message string, machine *procedure.Machine) (redacted, pla
 		return "…"
 	})
 
-	// A translation may put marks of its own around a quotation, as in «no «SECRET»». quotedPattern then matches from
-	// the outer mark, which gives a text that is no input, so the inputs are also looked for one by one.
+	// A translation may nest quotations, as in «no «SECRET»». quotedPattern then matches from the outer mark, and that
+	// text equals no input. Therefore also search for each value directly.
 	for _, input := range c.inputs() {
 		if text := strings.TrimSpace(input.text); text != "" && !isDeclared(machine, text) {
 			redacted = strings.ReplaceAll(redacted, "«"+text+"»", "…")
@@ -117,8 +124,12 @@ func (c *call) redact(message string, machine *procedure.Machine) (redacted, pla
 	return redacted, place
 }
 
-// isDeclared reports whether a name is one of a procedure's, or one that all procedures have.
-// Such names are not secret, so a response may echo them.
+// isDeclared reports whether a procedure defines the given name, for example as a state, an event or a form field.
+// Names that are built into all procedures count too, and so does the form field "extend-TIMER" that extends one of the
+// procedure's timers.
+//
+// Such a name is not personal data, so an error response may repeat it. The machine parameter is the procedure; if it
+// is nil, the result is false.
 func isDeclared(machine *procedure.Machine, name string) bool {
 	if machine == nil {
 		return false
@@ -139,8 +150,9 @@ var builtInKeys = []string{
 	engine.KeyField, engine.KeyStated, engine.KeyDuplicateOf,
 }
 
-// safePlace truncates a place before the first name that the operation does not define,
-// because that name is the caller's input.
+// safePlace makes the location of an error, such as "query.limit", safe to include in a response. It cuts the location
+// off before the first name that the operation does not define, because the caller chose that name and it may be
+// personal data. For example, "query.foo" becomes "query".
 func (c *call) safePlace(place string) string {
 	part, rest, _ := strings.Cut(place, ".")
 	switch part {
@@ -157,13 +169,16 @@ func (c *call) safePlace(place string) string {
 	return part
 }
 
-// indexesPattern matches the indexes that end a step of a path, as in "lists[2]".
+// indexesPattern matches the array indexes at the end of a path segment, such as the "[2]" in "lists[2]".
 var indexesPattern = regexp.MustCompile(`(\[\d+\])+$`)
 
-// safeBodyPlace is safePlace for a path within the body, such as "lists[2].day". It follows the path for as long as
-// the schema of the body has each name.
+// safeBodyPlace converts a path within the request body into a location that is safe to include in an error response.
+// It cuts the path off before the first name that the body's schema does not define. The caller chose that name, so it
+// may be personal data.
+//
+// For example, "lists[2].day" gives "body.lists[2].day", or "body.lists[2]" if the schema has no field "day".
 func (c *call) safeBodyPlace(path string) string {
-	// A body that is a file, such as YAML, has no schema for JSON, so its place is just "body".
+	// A body that is a file, such as YAML, has no JSON schema, so its location is just "body".
 	var schema *huma.Schema
 	if content := c.operation.RequestBody.Content["application/json"]; content != nil {
 		schema = content.Schema
@@ -171,13 +186,13 @@ func (c *call) safeBodyPlace(path string) string {
 
 	safe := "body"
 	for step := range strings.SplitSeq(path, ".") {
-		// The schema of a named type is kept among the components, and is only referred to here.
+		// Resolve a reference to the schema of a named type.
 		if schema != nil && schema.Ref != "" {
 			schema = c.api.OpenAPI().Components.Schemas.SchemaFromRef(schema.Ref)
 		}
 		name := indexesPattern.ReplaceAllString(step, "")
-		// A name that the schema lacks, such as a key of a map or a misspelt field, is the caller's input. Below an
-		// index into something that is no array, there is no schema at all.
+		// Stop at a name that the schema lacks, such as a map key or a misspelt field. The schema is nil after an index
+		// into a value that is not an array.
 		if schema == nil || schema.Properties[name] == nil {
 			break
 		}
@@ -191,54 +206,62 @@ func (c *call) safeBodyPlace(path string) string {
 	return safe
 }
 
-// formPlace returns where a form has the input that a refusal is about, or "" if that is not known. If isSent is true,
-// the input was found there. Otherwise the place is where it belongs. The place never has a name that is neither built
-// in nor declared by the procedure.
+// formPlace finds the form field that caused a command to be refused, so that the error response can point to it. It
+// returns the field's location in the request, such as "body.input.copies", or "" if it cannot tell. The isSent result
+// is false if the caller left the field out.
+//
+// The location is safe to include in a response, because the field's name is built in or declared by the case's
+// procedure.
 func (c *call) formPlace(refusal *view.RefusalDetail) (place string, isSent bool) {
 	code := refusal.Code
-	// With these codes, the refusal's first name may be an input of the form: a value, a document, or the time limit
-	// for which an amount was sent. Some of these refusals name nothing, such as that of a correction which does not
-	// say what to correct. The procedure is needed to vet the name, and some refusals lack it, such as an applicant's.
+	// Only three kinds of refusal can be about a form field: missing or invalid input, a date in the past, and a timer
+	// that cannot be changed. The first of refusal.Names then names the field or the timer. Give up if there are no
+	// names, or if the case's procedure (Machine) is not available to check the name.
 	isAboutInput := code == casefile.CodeNeeds || code == casefile.CodePastDate || code == casefile.CodeTimer
 	if !isAboutInput || len(refusal.Names) == 0 || refusal.Machine == nil {
 		return "", false
 	}
-	if !c.takesInput() { // the request has no form to point into
+	if !c.takesInput() { // the request has no form
 		return "", false
 	}
 
 	key := refusal.Names[0]
-	if code == casefile.CodeTimer { // the amount for a timer has a key of its own in the input
+	if code == casefile.CodeTimer { // the field that extends a timer is named "extend-TIMER"
 		key = engine.ExtendKey(key)
 	}
 	if !isDeclared(refusal.Machine, key) { // the caller may have made it up, so it must not be echoed
 		return "", false
 	}
 
-	// bodyTexts has the name of each member at that member's own place.
+	// The caller sent the field if its name is in c.bodyTexts, which lists each JSON member's name with its location.
 	place = inputPlace + "." + key
 	isSent = slices.Contains(c.bodyTexts, inputText{place: place, text: key})
-	// Without an amount, the refusal is about the time limit itself, such as a timer that has stopped, and sending one
-	// would not help. With the other codes, an input that was not sent may be the one that is missing.
+	// If the caller did not ask to extend the timer, no field is to blame; the timer may have stopped, for example. For
+	// the other refusals, return the location even if the field was not sent, because its absence may be the problem.
 	if !isSent && code == casefile.CodeTimer {
 		return "", false
 	}
 	return place, isSent
 }
 
-// inputPlace is where a body has the input of a command.
+// inputPlace is the location of a command's form values in a request body.
 const inputPlace = "body.input"
 
-// takesInput reports whether the request has a body, and its operation takes the input of a command there.
+// takesInput reports whether the request has a body whose schema includes "input", the form values of a command.
 func (c *call) takesInput() bool {
-	// safePlace would panic for an operation without a body, which the test of bodyTexts rules out.
+	// Test bodyTexts first, because safePlace would panic for an operation without a body.
 	return len(c.bodyTexts) > 0 && c.safePlace(inputPlace) == inputPlace
 }
 
-// keyPattern matches a key of a command's input that a programmer has written, and that is therefore not personal.
+// keyPattern matches a key of a command's input that looks like an identifier, and is therefore assumed not to be
+// personal data.
 var keyPattern = regexp.MustCompile(`^[a-z][a-z0-9_-]{0,63}$`)
 
-// redactFieldError converts an error in one input of a command, and removes the caller's values from it.
+// redactFieldError converts the engine's error for one form field into a field error for the response. It removes the
+// caller's values from the message, because they may be personal data. The machine parameter is the case's procedure.
+//
+// A field name that the caller made up could be personal data too. The name is therefore kept only if the procedure
+// declares it, if it looks like an identifier, or if the error reports a missing field.
 func (c *call) redactFieldError(diag errs.FieldError, machine *procedure.Machine) wire.InvalidInput {
 	detail, _ := c.redact(diag.Detail, machine)
 	invalid := wire.InvalidInput{Field: "…", Place: inputPlace, Code: string(diag.Code), Detail: detail}
@@ -250,7 +273,9 @@ func (c *call) redactFieldError(diag errs.FieldError, machine *procedure.Machine
 	return invalid
 }
 
-// redactRefusal removes the caller's input from a refusal and returns the place to correct.
+// redactRefusal prepares the explanation of a refused command for an error response. It removes the caller's input,
+// which may be personal data, from refusal.Reason and refusal.Names. It returns the location of the input that the
+// caller should correct, such as "body.input.copies", or "" if that is unknown.
 func (c *call) redactRefusal(refusal *view.RefusalDetail) (place string) {
 	refusal.Reason, place = c.redact(refusal.Reason, refusal.Machine)
 	if inForm, isSent := c.formPlace(refusal); isSent || place == "" {

@@ -26,70 +26,80 @@ const apiPrefix = "/api/v1"
 
 // Config configures the handler that [New] returns.
 type Config struct {
-	// Access authenticates callers, and keeps their tokens. Required.
+	// Access authenticates callers, and manages their sessions and tokens. It is required.
 	Access *signin.Access
 	// PublicURL is the server's address for browsers, such as "https://motcua.example.vn" or
-	// "https://example.vn/motcua". Links, redirects and cookies then lie under its path.
-	// Requests for another host, and unsafe cross-origin requests, are rejected. Loopback is
-	// always served, and so are Hosts.
+	// "https://example.vn/motcua". If it has a path, links, redirects and cookies use that path as a prefix.
+	//
+	// Requests for any other host name are rejected, except for loopback names and the names in Hosts. Unsafe
+	// cross-origin requests, such as a POST from a site that is not in Origins, are also rejected.
 	PublicURL string
-	// Hosts are further host names that are served, such as the one by which programs reach the
-	// server inside a cluster. Links still lead to PublicURL.
+	// Hosts lists additional host names to accept, such as the name that programs use inside a cluster. Links still
+	// point to PublicURL.
 	Hosts []string
-	// Origins are the sites whose pages may call the API from a browser (CORS), such as
-	// "https://portal.example". They must send a token; session cookies are ignored.
+	// Origins lists the sites whose pages may call the API from a browser (CORS), such as "https://portal.example".
+	// These pages must send a token, because their cookies are ignored.
 	Origins []string
-	// TrustedProxies are the machines whose X-Forwarded-For and X-Request-Id are trusted. The
-	// default is this machine. Failed sign-ins are counted by the client's address.
+	// TrustedProxies lists the addresses whose X-Forwarded-For and X-Request-Id headers are trusted. The default is the
+	// loopback addresses. List any other reverse proxy here, because failed sign-ins are limited by client address.
 	TrustedProxies []netip.Prefix
-	// Language is the language of responses and pages, unless a request asks for another. The default is the
-	// engine's.
+	// Language is the language of responses and pages, unless a request asks for another. The default is the engine's
+	// language.
 	Language i18n.Lang
-	// Feeds is how many feeds one officer may have open. Zero means 32.
+	// Feeds is how many event streams (GET /api/v1/feed) one officer may have open at once. Zero means 32.
 	Feeds int
 	// Log receives a record for each request and each failure, without personal data. If it
 	// is nil, nothing is logged.
 	Log *slog.Logger
-	// Observe, if set, is called after each request with the route pattern, never the URL.
+	// Observe, if set, is called after each request, for example to record metrics. It gets the route pattern, never
+	// the URL.
 	Observe func(route string, status int, took time.Duration)
-	// Pages, if set, handles the remaining paths outside /api. It can call [Caller] to learn
-	// who is signed in.
+	// Pages, if set, serves the web UI for officers. It gets the requests outside /api/ that are not for the sign-in
+	// pages or for Public. It can call [Caller] to learn who is signed in.
 	Pages http.Handler
-	// Public, if set, handles the pages for applicants: /lookup, /public and the paths under /public. It can call
-	// [Login] to learn who is signed in. No officer is signed in there.
+	// Public, if set, serves the pages for applicants: /lookup, /public and the paths under /public. It can call
+	// [Login] to learn which applicant is signed in. Officers' sessions are ignored on these pages.
 	Public http.Handler
-	// IsInternal says that applicants cannot reach PublicURL, so their slips do not lead there.
+	// IsInternal says that PublicURL is on an internal network, which applicants cannot reach. The API then leaves that
+	// address off the receipts and other printable forms that it serves to applicants.
 	IsInternal bool
-	// Stopping, if set, ends all open feeds when it is closed.
+	// Stopping, if set, is a channel that you close at shutdown to end all open event streams.
 	Stopping <-chan struct{}
 	// OpenID, if set, is an identity provider that officers can use instead of a password.
 	OpenID *OpenID
 	// ApplicantOpenID, if set, is the identity provider with which applicants sign in to Public.
 	ApplicantOpenID *OpenID
-	// Demo lets visitors from this machine sign in with one click: as any officer or, without ApplicantOpenID, as a
-	// sample citizen. Pages must then offer the officers at /demo, to which the sign-in page leads.
+	// Demo lets visitors sign in as any officer, without a password. If ApplicantOpenID is nil, they can also sign in
+	// as a sample applicant. The sign-in page redirects to /demo, where Pages must list the officers to choose from.
+	//
+	// This applies only to requests that have a loopback name in the Host header, and no X-Forwarded-For header. The
+	// client's address is not checked, so a demo server must listen only on a loopback address.
 	Demo bool
 }
 
+// server holds the state that all requests share.
 type server struct {
 	Config
 	engine       *engine.Engine
 	checkpointer *audit.Checkpointer
 	mux          *http.ServeMux
 	api          huma.API
-	// openID and applicantOpenID are nil without Config.OpenID and Config.ApplicantOpenID.
+	// openID is nil unless Config.OpenID is set, and applicantOpenID is nil unless Config.ApplicantOpenID is set.
 	openID, applicantOpenID *openIDClient
-	// publicQuota counts the requests of applicants by their address, and portalQuota those of services by name.
-	// loginQuota counts the latter again, by the login for which they act.
+	// These quotas limit concurrent requests from applicants. publicQuota counts requests without a token, by IP
+	// address. portalQuota counts the requests of each portal, an external program with a token that acts for
+	// applicants. loginQuota counts a portal's requests again, separately for each applicant.
 	publicQuota, portalQuota, loginQuota *quota
-	// host and base are the host name and the path in PublicURL; origins detects cross-origin requests.
+	// host and base are the host name and the path prefix from PublicURL. origins detects cross-origin requests.
 	host, base string
 	origins    *http.CrossOriginProtection
 	tails      tails
 }
 
-// New returns a handler for /api/, the sign-in pages, Config.Pages and Config.Public. It is safe for
-// concurrent use. The caller still owns the engine and must call its Run method.
+// New returns an HTTP handler that serves the API under /api/v1, the sign-in pages, [Config.Pages] and [Config.Public].
+// The handler is safe for concurrent use. New does not start the engine, so the caller must still call its Run method.
+//
+// New returns ErrInvalid if eng or Config.Access is nil, or if an address or OpenID setting is invalid.
 func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	if eng == nil || config.Access == nil {
 		return nil, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
@@ -130,7 +140,7 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	return srv.protect(srv.authenticate(http.HandlerFunc(srv.route))), nil
 }
 
-// addProviders makes a client for each identity provider that is configured.
+// addProviders creates the OpenID Connect clients for officers and for applicants, if they are configured.
 func (s *server) addProviders() (err error) {
 	if s.OpenID != nil {
 		s.openID, err = newOpenIDClient(s.OpenID, officersAudience(s.OpenID.Claim))
@@ -144,7 +154,8 @@ func (s *server) addProviders() (err error) {
 	return err
 }
 
-// parseAddresses checks PublicURL and Origins, and keeps them in the form that requests are compared with.
+// parseAddresses validates [Config.PublicURL] and [Config.Origins] when the server is created. It sets s.host and
+// s.base from the public URL, and normalises the origins so that they can be compared with Origin headers.
 func (s *server) parseAddresses() error {
 	if s.PublicURL != "" {
 		public, ok := ParsePublicURL(s.PublicURL)
@@ -156,14 +167,14 @@ func (s *server) parseAddresses() error {
 		}
 		s.host = public.Hostname()
 		s.base = public.Path
-		// If a browser sends no Sec-Fetch-Site, its Origin is compared with Host. A proxy may have rewritten Host, and
-		// the server's own forms would then be refused as cross-origin.
+		// Trust the server's own origin explicitly. If a browser sends no Sec-Fetch-Site, its Origin is compared with
+		// Host. A proxy may have rewritten Host, and the server's own forms would then be rejected as cross-origin.
 		if err := s.origins.AddTrustedOrigin(public.Scheme + "://" + public.Host); err != nil {
 			return err
 		}
 	}
 
-	s.Origins = slices.Clone(s.Origins) // the original belongs to the caller of New
+	s.Origins = slices.Clone(s.Origins) // do not modify the slice that was passed to New
 	for i, address := range s.Origins {
 		origin, ok := ParseOrigin(address)
 		if !ok {
@@ -174,10 +185,11 @@ func (s *server) parseAddresses() error {
 	return nil
 }
 
-// route dispatches a request. It handles misses itself, because the mux would report
-// them in plain text and would redirect a path that is not clean.
+// route dispatches a request to a registered route or, if none matches, to the handlers of the web pages. It writes 404
+// and 405 responses itself, as JSON. The mux would write them as plain text, and would redirect a path that is not
+// clean.
 func (s *server) route(w http.ResponseWriter, r *http.Request) {
-	// Test the escaped path, because the key of a case may have slashes of its own.
+	// Check the escaped path, because a client can name a case by a key of its own choosing, which may contain slashes.
 	if escaped := r.URL.EscapedPath(); path.Clean(escaped) != escaped {
 		s.reject(w, r, web.CodeNoRoute)
 		return
@@ -185,7 +197,7 @@ func (s *server) route(w http.ResponseWriter, r *http.Request) {
 
 	handler, pattern := s.mux.Handler(r)
 	if pattern != "" {
-		s.mux.ServeHTTP(w, r) // unlike handler, the mux sets the request's pattern and path values
+		s.mux.ServeHTTP(w, r) // call the mux rather than handler, because only the mux sets the pattern and path values
 		return
 	}
 	if pages := s.pagesFor(r); pages != nil {
@@ -193,7 +205,7 @@ func (s *server) route(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	// The mux's own response tells a wrong method from an unknown path: only the first has the header Allow.
+	// Run the mux's error handler to tell a wrong method from an unknown path. It sets Allow only for a wrong method.
 	probe := &headerRecorder{header: http.Header{}}
 	handler.ServeHTTP(probe, r)
 	if allow := probe.header.Get("Allow"); allow != "" {
@@ -204,10 +216,12 @@ func (s *server) route(w http.ResponseWriter, r *http.Request) {
 	s.reject(w, r, web.CodeNoRoute)
 }
 
-// pagesFor returns the handler of a path that the mux does not know, or nil.
+// pagesFor returns the handler for a request that matches no registered route. This is [Config.Public] for the
+// applicants' pages, and [Config.Pages] for other pages. It returns nil for a path under /api/, or if the handler is
+// not configured.
 func (s *server) pagesFor(r *http.Request) http.Handler {
 	switch {
-	case isAPI(r): // it gets a problem that a program can read, and not a page
+	case isAPI(r): // an API client needs a JSON error, not a page
 		return nil
 	case isPublicPage(r.URL.Path):
 		return s.Public

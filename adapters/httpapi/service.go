@@ -14,14 +14,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// actingForHeader says for whom a service acts: an officer's id, or applicantPrefix and an applicant's.
-// No officer's id has a colon.
+// A service (an external program with its own token) uses the Acting-For header to name the person for whom it acts.
+// The value is either an officer's ID, or applicantPrefix followed by an applicant's ID. The two forms cannot be
+// confused, because an officer's ID never contains a colon.
 const (
 	actingForHeader = "Acting-For"
 	applicantPrefix = engine.ActorApplicant + ":"
 )
 
-// actingForOfficerParam describes that header. It is read before an operation begins, so no input has it.
+// actingForOfficerParam returns the OpenAPI description of the Acting-For header, in which an external program names
+// the officer for whom it acts. The description is written by hand, because the header is read by middleware and is not
+// part of any handler's input type.
 func actingForOfficerParam() *huma.Param {
 	return &huma.Param{
 		Name: actingForHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString}, Example: "diep",
@@ -30,7 +33,8 @@ func actingForOfficerParam() *huma.Param {
 	}
 }
 
-// actingForApplicantParam describes the header in the applicant's operations.
+// actingForApplicantParam returns the OpenAPI description of the Acting-For header in the API for applicants. An
+// external program, such as a citizens' portal, uses this header to name the applicant for whom it acts.
 func actingForApplicantParam() *huma.Param {
 	return &huma.Param{
 		Name: actingForHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString}, Example: "applicant:u-4711",
@@ -39,13 +43,16 @@ func actingForApplicantParam() *huma.Param {
 	}
 }
 
-// addActingFor returns the sender of a request with the officer whom they say that they act for. The header of an
-// anonymous request is ignored. Otherwise only a service may send it, and may not name an applicant, who has operations
-// of their own. Beside an error it returns who unchanged, for the log.
+// addActingFor applies the Acting-For header to an authenticated caller. A service (an external program) uses this
+// header to name the officer for whom it acts. The result is the caller's identity with Officer set from the header.
+// The header is ignored in an anonymous request.
+//
+// Only a service may send the header. It may not name an applicant here, because applicants have a separate API. On an
+// error, the identity is returned unchanged, so that it can still be logged.
 func addActingFor(r *http.Request, who view.Identity) (view.Identity, error) {
 	hasHeader := len(r.Header.Values(actingForHeader)) > 0
 	isAnonymous := who.District == ""
-	// An anonymous caller gains nothing from the header, and should hear that they are not signed in, not a denial.
+	// Ignore the header for an anonymous caller, who should get "not signed in" rather than "denied".
 	if !hasHeader || isAnonymous {
 		return who, nil
 	}
@@ -64,8 +71,10 @@ func addActingFor(r *http.Request, who view.Identity) (view.Identity, error) {
 	return who, nil
 }
 
-// readActingFor returns the id in the request's Acting-For header, or "" if there is no such header. One that is empty,
-// malformed or repeated is refused, so that a program's bug does not make it act as somebody else.
+// readActingFor returns the ID in the request's Acting-For header, or "" if the header is absent. An external program
+// uses this header to name the officer or applicant for whom it acts.
+//
+// An empty, malformed or repeated header is an error, so that a bug in the program cannot make it act as somebody else.
 func readActingFor(r *http.Request) (id string, isApplicant bool, err error) {
 	values := r.Header.Values(actingForHeader)
 	if len(values) == 0 {
@@ -80,10 +89,12 @@ func readActingFor(r *http.Request) (id string, isApplicant bool, err error) {
 	return id, isApplicant, nil
 }
 
-// maxActingForID limits the id in an Acting-For header, in bytes before it is decoded.
+// maxActingForID is the maximum length of the ID in an Acting-For header, in bytes before percent-decoding.
 const maxActingForID = 1000
 
-// parseActingFor returns the id in an Acting-For header, and whether it is an applicant's or an officer's.
+// parseActingFor parses the value of an Acting-For header, which names the person for whom an external program acts.
+// The value is an officer's ID, such as "diep", or an applicant's ID with a prefix, such as "applicant:u-4711". The ID
+// is returned percent-decoded and without the prefix. If the value is invalid, ok is false.
 func parseActingFor(value string) (id string, isApplicant, ok bool) {
 	encoded, isApplicant := strings.CutPrefix(value, applicantPrefix)
 	if len(encoded) > maxActingForID {
@@ -95,11 +106,12 @@ func parseActingFor(value string) (id string, isApplicant, ok bool) {
 	}
 
 	isText := utf8.ValidString(id) && isLegible(id) && strings.TrimSpace(id) != ""
-	isReserved := !isApplicant && id == engine.ActorApplicant // the engine would take this officer for the applicant
+	isReserved := !isApplicant && id == engine.ActorApplicant // the engine uses this ID to mean the case's applicant
 	return id, isApplicant, isText && !isReserved
 }
 
-// actingForProblem returns a problem whose place is the Acting-For header.
+// actingForProblem returns an error response that points to the request's Acting-For header. The message is translated
+// into the request's language.
 func actingForProblem(r *http.Request, code string, msg i18n.Msg, args ...any) error {
 	lang := web.Language(r)
 	problem := newProblem(code, lang)

@@ -10,17 +10,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// officerCookie is the suffix of the cookie that holds an officer's session.
+// officerCookie is the name suffix of the cookie that holds an officer's session. See [web.CookieName].
 const officerCookie = ""
 
-// bearerToken returns the token in the header Authorization, if that has the scheme Bearer.
+// bearerToken returns the token in the request's Authorization header. It reports false unless the scheme is Bearer.
 func bearerToken(r *http.Request) (secret string, ok bool) {
 	scheme, secret, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	return secret, strings.EqualFold(scheme, "Bearer")
 }
 
-// identify returns the sender of a request, from its bearer token or session cookie.
-// Without either, or with a session that is not valid, it returns the zero Identity and no error.
+// identify authenticates a request by its bearer token or, if it has no token, by an officer's session cookie. An
+// invalid token is an error. A missing or invalid session is not an error: identify returns the zero Identity, which
+// means an anonymous caller.
 func (s *server) identify(r *http.Request) (view.Identity, error) {
 	if secret, hasToken := bearerToken(r); hasToken {
 		return s.Access.AuthenticateToken(r.Context(), secret)
@@ -31,8 +32,8 @@ func (s *server) identify(r *http.Request) (view.Identity, error) {
 		return view.Identity{}, nil
 	}
 
-	// What a browser does by itself must not keep the session alive: following the feed, and the refreshes that a
-	// page's script marks with the header.
+	// Automatic requests must not keep an idle session alive. These are the event feed, and refreshes that a page's
+	// script marks with UnattendedHeader.
 	authenticate := s.Access.AuthenticateSession
 	isUnattended := r.URL.Path == apiPrefix+"/feed" || r.Header.Get(web.UnattendedHeader) != ""
 	if isUnattended {
@@ -41,13 +42,13 @@ func (s *server) identify(r *http.Request) (view.Identity, error) {
 
 	who, err := authenticate(r.Context(), cookie.Value)
 	if errors.Is(err, errs.ErrUnauthenticated) {
-		return view.Identity{}, nil // the session has expired or is unknown; they can sign in again
+		return view.Identity{}, nil // the session has expired or is unknown; the officer can sign in again
 	}
 	return who, err
 }
 
-// isPublic reports whether the browser reached the server at PublicURL. A proxy on this
-// machine often rewrites the host to localhost, so X-Forwarded-For counts too.
+// isPublic reports whether the browser reached the server through [Config.PublicURL] rather than through localhost. A
+// proxy on this machine often rewrites the host to localhost, so a request with X-Forwarded-For also counts as public.
 func (s *server) isPublic(r *http.Request) bool {
 	return s.PublicURL != "" && (!isLoopback(r.Host) || r.Header.Get("X-Forwarded-For") != "")
 }
@@ -60,7 +61,9 @@ func (s *server) isSecure(r *http.Request) bool {
 	return strings.HasPrefix(s.PublicURL, "https:") && s.isPublic(r)
 }
 
-// baseURL returns the server's URL as the sender of a request sees it.
+// baseURL returns the server's URL as the browser sees it, without a trailing slash. It returns [Config.PublicURL] if
+// that is set, unless the browser came directly to localhost. Otherwise it builds the URL from the request's Host
+// header.
 func (s *server) baseURL(r *http.Request) string {
 	if s.isPublic(r) {
 		return strings.TrimSuffix(s.PublicURL, "/")
@@ -71,7 +74,11 @@ func (s *server) baseURL(r *http.Request) string {
 	return "http://" + r.Host + s.base
 }
 
-// replaceSession ends the browser's current session and sets the cookie of a new one.
+// replaceSession completes an officer's sign-in. It ends any session that the browser already has, and stores the new
+// session's secret in the session cookie.
+//
+// It also updates the device cookie, which marks the browser as one that the officer has used. Such a browser has its
+// own limit on failed sign-ins, so other people's guesses cannot lock the officer out.
 func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret string, who view.Identity) error {
 	if err := s.endSession(r); err != nil {
 		return err
@@ -91,14 +98,17 @@ func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret s
 	return nil
 }
 
-// A cookie tells in which browsers an officer has signed in, so that a stranger's guesses cannot
-// lock them out. It lasts deviceLifetime seconds after the last sign-in.
+// The device cookie marks a browser in which an officer has signed in before. That browser has its own limit on failed
+// sign-ins, so a stranger's password guesses cannot lock the officer out. The cookie expires deviceLifetime seconds
+// after the last sign-in.
 const (
 	deviceCookieSuffix = "-device"
 	deviceLifetime     = 366 * 24 * 60 * 60
 )
 
-// device returns the browser's value of signin.Credentials.Device.
+// device returns the value of the browser's device cookie, or "" if there is none. The cookie marks a browser in which
+// an officer has signed in before. Passing it as [signin.Credentials.Device] gives that browser its own limit on failed
+// sign-ins.
 func (s *server) device(r *http.Request) string {
 	c, err := r.Cookie(web.CookieName(r, deviceCookieSuffix))
 	if err != nil {
@@ -107,7 +117,7 @@ func (s *server) device(r *http.Request) string {
 	return c.Value
 }
 
-// endSession ends the browser's session, if it has one.
+// endSession ends the officer's session that the request's cookie identifies, if any. It does not clear the cookie.
 func (s *server) endSession(r *http.Request) error {
 	old, err := r.Cookie(web.CookieName(r, officerCookie))
 	if err != nil {

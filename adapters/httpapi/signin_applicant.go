@@ -17,14 +17,16 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
-// applicantCookie is the suffix of the cookie that holds an applicant's session.
+// applicantCookie is the name suffix of the cookie that holds an applicant's session.
 const applicantCookie = "-applicant"
 
-// sampleCitizen is the login of a demo's visitors. No login from a provider equals it, as those are hexadecimal.
+// sampleCitizen is the applicant ID that visitors get in demo mode. It cannot collide with an ID that is derived from
+// an identity provider, because those IDs are hexadecimal.
 const sampleCitizen = "sample-citizen"
 
-// applicantsAudience is how applicants use their provider. They share computers, so the provider is told to ask who is
-// there. Otherwise its own session would sign the next person in as the one who has just signed out.
+// applicantsAudience holds the OpenID Connect settings for applicants. Applicants often share computers, so
+// prompt=login makes the provider ask for credentials every time. Otherwise the provider's own session would sign the
+// next person in as the previous applicant.
 var applicantsAudience = openIDAudience{
 	callbackPath: publicHome + "/sign-in/back",
 	cookieSuffix: applicantCookie + "-openid",
@@ -32,8 +34,9 @@ var applicantsAudience = openIDAudience{
 	options:      []oauth2.AuthCodeOption{oauth2.SetAuthURLParam("prompt", "login")},
 }
 
-// Login returns the id of the applicant who is signed in, for a request that the handler of [New] has passed to
-// Config.Public. The id is a hash of the provider's issuer and its "sub" for that person.
+// Login returns the ID of the applicant who is signed in, and reports false if there is none. The handler in
+// [Config.Public] calls it with a request's context. The ID is a hash of the "iss" and "sub" claims from the
+// applicant's OpenID Connect provider.
 func Login(ctx context.Context) (id string, ok bool) {
 	state, ok := ctx.Value(requestStateKey{}).(*requestState)
 	if !ok {
@@ -42,9 +45,11 @@ func Login(ctx context.Context) (id string, ok bool) {
 	return state.login, state.login != ""
 }
 
-// mountApplicantSignIn registers the routes by which applicants sign in to the public pages, if there is a way to.
+// mountApplicantSignIn registers the routes with which applicants sign in to and out of the public pages. The sign-in
+// routes exist only if applicants have an identity provider, or in demo mode.
 func (s *server) mountApplicantSignIn() {
-	// Signing out also makes the browser forget a receipt, which it can have without any sign-in.
+	// Always offer sign-out. An applicant can view a case without signing in, by entering the code from their receipt,
+	// and signing out makes the browser forget that code.
 	s.mux.HandleFunc("POST /public/sign-out", s.signApplicantOut)
 	if !s.hasApplicantSignIn() {
 		return
@@ -58,7 +63,8 @@ func (s *server) mountApplicantSignIn() {
 
 func (s *server) hasApplicantSignIn() bool { return s.applicantOpenID != nil || s.Demo }
 
-// identifyApplicant returns the login whose session the browser has, or "" if it has none that is valid.
+// identifyApplicant returns the ID of the applicant whose session cookie came with the request. If the cookie is
+// missing or the session is invalid, it returns "" and no error.
 func (s *server) identifyApplicant(r *http.Request) (login string, err error) {
 	cookie, err := r.Cookie(web.CookieName(r, applicantCookie))
 	if err != nil { // there is no such cookie
@@ -67,12 +73,13 @@ func (s *server) identifyApplicant(r *http.Request) (login string, err error) {
 
 	login, err = s.Access.AuthenticateApplicant(r.Context(), cookie.Value)
 	if errors.Is(err, errs.ErrUnauthenticated) {
-		return "", nil // they can sign in again
+		return "", nil // the session has expired or is unknown; the applicant can sign in again
 	}
 	return login, err
 }
 
-// beginApplicantSignIn redirects the browser to the provider. A demo without one signs the sample citizen in.
+// beginApplicantSignIn starts an applicant's sign-in by redirecting the browser to the OpenID Connect provider. In demo
+// mode without a provider, it signs a local visitor in as a sample applicant instead.
 func (s *server) beginApplicantSignIn(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case s.applicantOpenID != nil:
@@ -86,24 +93,30 @@ func (s *server) beginApplicantSignIn(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// finishApplicantSignIn handles the provider's callback.
+// finishApplicantSignIn handles an applicant's return from the OpenID Connect provider. It verifies the ID token and
+// starts a session. The applicant's ID is a hash of the token's issuer and subject.
 func (s *server) finishApplicantSignIn(w http.ResponseWriter, r *http.Request) {
 	next, idToken, err := s.verifyCallback(w, r, s.applicantOpenID)
 	if err != nil {
 		s.failApplicantSignIn(w, r, err)
 		return
 	}
-	if idToken.Subject == "" { // everybody without one would share a login
+	if idToken.Subject == "" { // otherwise all applicants without a subject would share one ID
 		s.failApplicantSignIn(w, r, errors.New("claim sub is missing"))
 		return
 	}
 
-	// A subject is unique only at its issuer. An issuer is a URL and has no space, so no two pairs give the same text.
+	// Include the issuer, because a subject is unique only within its issuer. An issuer is a URL without spaces, so
+	// different pairs never give the same text.
 	sum := sha256.Sum256([]byte(idToken.Issuer + " " + idToken.Subject))
 	s.signApplicantIn(w, r, hex.EncodeToString(sum[:]), next)
 }
 
-// signApplicantIn replaces the browser's session by one of a login, and redirects to next if that is a public page.
+// signApplicantIn starts a session for an applicant, and ends any earlier applicant session in this browser. The login
+// parameter is the applicant's ID.
+//
+// The browser is then redirected to the URL in the next parameter. If that URL is not a page for applicants, the
+// applicants' home page is used instead.
 func (s *server) signApplicantIn(w http.ResponseWriter, r *http.Request, login, next string) {
 	if err := s.endApplicantSession(r); err != nil {
 		s.failApplicantSignIn(w, r, err)
@@ -119,15 +132,19 @@ func (s *server) signApplicantIn(w http.ResponseWriter, r *http.Request, login, 
 	http.Redirect(w, r, cmp.Or(publicPageURL(next), publicHome), http.StatusSeeOther)
 }
 
-// failApplicantSignIn logs why a sign-in has failed. The public pages tell the applicant only that it has.
+// failApplicantSignIn logs why an applicant's sign-in failed, and redirects to the applicants' home page. That page
+// reports the failure, but not the reason.
 func (s *server) failApplicantSignIn(w http.ResponseWriter, r *http.Request, err error) {
 	s.Log.WarnContext(r.Context(), "an applicant's sign-in failed", "error", err)
 	http.Redirect(w, r, publicHome+"?sign-in=failed", http.StatusSeeOther)
 }
 
-// signApplicantOut ends the session. It also drops the receipt, so that the next person at the computer finds nothing.
+// signApplicantOut ends an applicant's session, and redirects to the applicants' home page.
+//
+// An applicant can also view a case without a session, by entering the code from their receipt. A cookie remembers that
+// code. signApplicantOut clears this cookie too, so that the next person at the computer cannot view the case.
 func (s *server) signApplicantOut(w http.ResponseWriter, r *http.Request) {
-	// The cookies go first, because they must go even if the database cannot be written.
+	// Clear the cookies first, so that they are removed even if the database cannot be written.
 	web.ClearCookie(w, r, web.CookieName(r, applicantCookie))
 	web.ClearCookie(w, r, web.CookieName(r, web.ReceiptCookie))
 	if err := s.endApplicantSession(r); err != nil {
@@ -137,7 +154,8 @@ func (s *server) signApplicantOut(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, publicHome, http.StatusSeeOther)
 }
 
-// endApplicantSession ends the browser's session as an applicant, if it has one.
+// endApplicantSession ends the applicant's session that the request's cookie identifies, if any. It does not clear the
+// cookie.
 func (s *server) endApplicantSession(r *http.Request) error {
 	cookie, err := r.Cookie(web.CookieName(r, applicantCookie))
 	if err != nil { // there is no such cookie
@@ -146,13 +164,15 @@ func (s *server) endApplicantSession(r *http.Request) error {
 	return s.Access.SignOutApplicant(r.Context(), cookie.Value)
 }
 
-// publicPageURL returns address if it leads to one of this server's public pages, and "" otherwise.
+// publicPageURL returns address if it is one of this server's pages for applicants, and "" otherwise. It is used to
+// check the redirect target after an applicant has signed in.
 func publicPageURL(address string) string {
 	target, err := url.Parse(localURL(address))
 	if err != nil {
 		return ""
 	}
-	if !isPublicPage(path.Clean(target.Path)) { // a browser would resolve "/public/../admin" too
+	// Clean the path, because a browser would resolve "/public/../admin" to "/admin".
+	if !isPublicPage(path.Clean(target.Path)) {
 		return ""
 	}
 	return address

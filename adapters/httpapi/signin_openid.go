@@ -12,10 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// officersAudience returns how officers use a provider whose claim of that name is their login.
+// officersAudience returns the OpenID Connect settings for officers. The claim parameter names the ID token's claim
+// that holds an officer's login, and determines which scope is requested.
 func officersAudience(claim string) openIDAudience {
 	scope := "profile"
-	if claim == "email" { // "profile" does not include it
+	if claim == "email" { // the "profile" scope does not include the email claim
 		scope = "email"
 	}
 	return openIDAudience{
@@ -25,14 +26,15 @@ func officersAudience(claim string) openIDAudience {
 	}
 }
 
-// beginOpenID redirects an officer's browser to the provider.
+// beginOpenID starts an officer's sign-in by redirecting the browser to the OpenID Connect provider.
 func (s *server) beginOpenID(w http.ResponseWriter, r *http.Request) {
 	if err := s.redirectToProvider(w, r, s.openID); err != nil {
 		s.renderSignIn(w, r, 0, signInPage{}, err)
 	}
 }
 
-// finishOpenID handles the provider's callback and starts an officer's session.
+// finishOpenID handles an officer's return from the OpenID Connect provider. On success, it starts a session and
+// redirects the browser. Otherwise it logs the error and shows it on the sign-in page.
 func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
 	next, err := s.signInByCallback(w, r)
 	if err != nil {
@@ -43,8 +45,9 @@ func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, s.landingURL(next), http.StatusSeeOther)
 }
 
-// signInByCallback starts a session for the officer whom the identity provider names. It returns the page to show next,
-// if verifyCallback has found one, even with an error.
+// signInByCallback verifies the callback from an OpenID Connect provider, and signs in the officer whose login is in
+// the ID token. The next result is the page that the officer originally asked for, or "". It may be set even with an
+// error, so that a second attempt can still lead to that page.
 func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next string, err error) {
 	next, idToken, err := s.verifyCallback(w, r, s.openID)
 	if err != nil {
@@ -55,8 +58,8 @@ func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next 
 		return next, notVerified(err)
 	}
 
-	// The provider has said who this is, so signing in again would not help. A login that does not match exactly one
-	// officer is therefore denied, not unauthenticated.
+	// If the login does not match exactly one officer, return ErrDenied rather than ErrUnauthenticated. The provider
+	// has already authenticated the person, so signing in again would not help.
 	who, err := s.Access.FindByLogin(r.Context(), "", login)
 	if errors.Is(err, errs.ErrUnauthenticated) {
 		return next, &errs.Error{
@@ -76,7 +79,8 @@ func (s *server) signInByCallback(w http.ResponseWriter, r *http.Request) (next 
 	return next, s.replaceSession(w, r, secret, who)
 }
 
-// loginIn returns the login in a claim of an ID token.
+// loginIn returns an officer's login from the named claim of an OpenID Connect ID token. It returns an error if the
+// claim is missing or empty, or if it is an email address that the provider has not verified.
 func loginIn(idToken *oidc.IDToken, claim string) (string, error) {
 	var claims map[string]any
 	if err := idToken.Claims(&claims); err != nil {
@@ -85,7 +89,7 @@ func loginIn(idToken *oidc.IDToken, claim string) (string, error) {
 
 	login, _ := claims[claim].(string)
 	isVerified, _ := claims["email_verified"].(bool)
-	// A user may enter somebody else's address at the provider, so an unverified email identifies nobody.
+	// Reject an unverified email, because a user could have entered somebody else's address at the provider.
 	isUnverifiedEmail := claim == "email" && !isVerified
 	if login == "" || isUnverifiedEmail {
 		return "", fmt.Errorf("claim %s is missing", claim)

@@ -68,7 +68,8 @@ func (c *call) retryWebhook(in *webhookParams) (doc webhook.Webhooks, err error)
 	return webhook.For(client).List(c.ctx())
 }
 
-// describeWebhooks adds to the OpenAPI description the requests that the server sends to a webhook.
+// describeWebhooks adds the "webhooks" section to the OpenAPI description. The section documents the signed POST
+// requests that this server sends to the receivers of webhooks.
 func describeWebhooks(api *huma.OpenAPI) {
 	header := func(name, description string) *huma.Param {
 		text := &huma.Schema{Type: huma.TypeString}

@@ -8,11 +8,12 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// The errors with which a [Sender] rejects an address. Each has a Text method that returns it in both languages.
+// Errors with which a [Sender] rejects a destination. Each has a Text method that returns a translatable message.
 var (
-	// ErrInternal rejects an address that is neither public nor in an allowed range.
+	// ErrInternal means that the destination's IP address is neither public nor in a range that was passed to
+	// [NewSender].
 	ErrInternal error = &addressError{"the address is on an internal network; use a public address, or ask the server's operator to allow this one"}
-	// ErrPlain rejects unencrypted HTTP to an address outside the allowed ranges.
+	// ErrPlain means that the URL uses unencrypted HTTP, which is allowed only for the ranges passed to [NewSender].
 	ErrPlain error = &addressError{"a public address needs HTTPS"}
 
 	errAddress = &addressError{"not an HTTP or HTTPS address"}
@@ -20,7 +21,7 @@ var (
 	errSecret  = &addressError{"the secret must be whsec_ followed by base64"}
 )
 
-// addressError says why a message is not sent to an address.
+// addressError is a translatable error that says why a message cannot be sent to its destination.
 type addressError struct{ msg i18n.Msg }
 
 func (e *addressError) Error() string { return e.Text().EN }
@@ -30,11 +31,12 @@ func (e *addressError) Text() i18n.Text { return i18n.T(e.msg) }
 // globalIPv6 contains all public IPv6 addresses.
 var globalIPv6 = netip.MustParsePrefix("2000::/3")
 
-// special are the ranges that package netip counts as global, although they are not public or lead to addresses that
-// are not. They follow IANA's registries of special-purpose addresses.
+// special lists IP ranges that must not be treated as public, although package netip counts them as global. They are
+// either not publicly routed, or can lead to internal addresses. The list follows IANA's registries of special-purpose
+// addresses.
 var special = []netip.Prefix{
-	netip.MustParsePrefix("0.0.0.0/8"),        // this network
-	netip.MustParsePrefix("100.64.0.0/10"),    // carriers' NAT, and some clouds' metadata
+	netip.MustParsePrefix("0.0.0.0/8"),        // "this network" (RFC 791)
+	netip.MustParsePrefix("100.64.0.0/10"),    // carrier-grade NAT, and some clouds' metadata services
 	netip.MustParsePrefix("168.63.129.16/32"), // Azure's platform
 	netip.MustParsePrefix("192.0.0.0/24"),     // protocol assignments
 	netip.MustParsePrefix("192.0.2.0/24"),     // documentation
@@ -49,15 +51,17 @@ var special = []netip.Prefix{
 	netip.MustParsePrefix("3fff::/20"),        // documentation
 }
 
-// policy says which addresses may be reached.
+// policy decides which IP addresses a [Sender] may connect to, so that a webhook's URL cannot be used to reach internal
+// servers. An address in one of the allowed ranges is always permitted. Any other address must be public, and outside
+// the closed ranges.
 type policy struct {
 	allowed []netip.Prefix
-	closed  []netip.Prefix // special, and this machine's own addresses
+	closed  []netip.Prefix // ranges reserved for special purposes, and this machine's own addresses
 }
 
 func newPolicy(allowed []netip.Prefix) policy {
 	p := policy{allowed: slices.Clone(allowed), closed: slices.Clone(special)}
-	own, _ := net.InterfaceAddrs() // if this fails, only this machine's public addresses stay reachable
+	own, _ := net.InterfaceAddrs() // on failure, this machine's public addresses are not blocked
 	for _, address := range own {
 		if network, err := netip.ParsePrefix(address.String()); err == nil {
 			p.closed = append(p.closed, netip.PrefixFrom(network.Addr(), network.Addr().BitLen()))
@@ -66,7 +70,9 @@ func newPolicy(allowed []netip.Prefix) policy {
 	return p
 }
 
-// check returns ErrInternal or ErrPlain unless ip may be reached with the given URL scheme.
+// check returns nil if a [Sender] may connect to an IP address with the given URL scheme. It always accepts an address
+// in one of the ranges that were passed to [NewSender]. Any other address must be public and must not belong to this
+// machine, or check returns [ErrInternal]. It must also be reached over HTTPS, or check returns [ErrPlain].
 func (p *policy) check(scheme string, ip netip.Addr) error {
 	ip = ip.Unmap().WithZone("")
 	contains := func(network netip.Prefix) bool { return network.Contains(ip) }

@@ -8,14 +8,16 @@ import (
 	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
-// Gateway passes notifications to a program that delivers them by chat or SMS. It is safe for concurrent use.
+// Gateway posts notifications to an external program, which delivers them by chat or SMS. It is safe for concurrent
+// use.
 type Gateway struct {
 	sender          *Sender
 	address, secret string
 }
 
-// Gateway returns the gateway at an address. secret has the form that [Sender.Send] describes. Gateway returns an error
-// if the secret is malformed, or if [Sender.Check] rejects the address.
+// Gateway returns a [Gateway] that posts notifications to the given URL and signs them with secret. The secret is
+// "whsec_" followed by the signing key in base64. Gateway returns an error if the secret is malformed, or if
+// [Sender.Check] rejects the URL.
 func (s *Sender) Gateway(address, secret string) (*Gateway, error) {
 	if _, err := parseSecret(secret); err != nil {
 		return nil, err
@@ -23,8 +25,8 @@ func (s *Sender) Gateway(address, secret string) (*Gateway, error) {
 	return &Gateway{s, address, secret}, s.Check(address)
 }
 
-// SendNotification makes one attempt to post a JSON object with three members: "type" is "notification", "timestamp" is
-// the time of this attempt, and "data" is the notification. The errors are those of [Sender.Send].
+// SendNotification makes one attempt to post n to the gateway. The body is a JSON object with three members: "type" is
+// "notification", "timestamp" is the time of this attempt, and "data" is n. See [Sender.Send] for the errors.
 func (g *Gateway) SendNotification(ctx context.Context, n outbound.Notification) error {
 	body, err := json.Marshal(map[string]any{
 		"type":      "notification",

@@ -1,6 +1,9 @@
-// Package httppost posts signed messages to addresses that users have chosen, following the Standard Webhooks
-// specification (https://www.standardwebhooks.com). To prevent server-side request forgery, it connects to an internal
-// address only if the operator has allowed that address.
+// Package httppost posts signed messages to URLs that users have chosen. The motcua server uses it for webhooks and for
+// notifications by chat or SMS, and so can any program that embeds the engine.
+//
+// Messages are signed according to the Standard Webhooks specification (https://www.standardwebhooks.com). To prevent
+// server-side request forgery, the package connects to an internal IP address only if the server's operator has allowed
+// that address.
 //
 // A [Sender] delivers the events of package webhook, and a [Gateway] delivers the messages of package notification:
 //
@@ -8,7 +11,7 @@
 //	webhooks := webhook.New(webhook.Config{Sender: sender}) // for engine.Config.Plugins
 //	gateway, err := sender.Gateway(url, "whsec_…")          // for notification.Config.Gateway
 //
-// Each call makes one attempt and stores nothing. Pauses and retries are left to the engine.
+// Each call makes one attempt and stores nothing. The engine is responsible for retries and backoff.
 //
 // The API of this package may change in any release.
 package httppost
@@ -39,26 +42,28 @@ import (
 const (
 	// timeout is how long a receiver has to respond.
 	timeout = 15 * time.Second
-	// maxResponse is how many bytes of a response are read, so that its connection can be reused.
+	// maxResponse limits the bytes that are read from a response's header, and from its body. The body is read only so
+	// that the connection can be reused.
 	maxResponse = 64 << 10
 )
 
-// Sender posts signed messages. It is safe for concurrent use.
+// Sender posts signed JSON messages to webhook receivers. Create one with [NewSender]. It is safe for concurrent use.
 type Sender struct {
 	policy     policy
-	transports map[string]*http.Transport // by scheme
-	// proxyFor returns the proxy for a request, or nil. proxied is the transport through it.
+	transports map[string]*http.Transport // direct transports, keyed by URL scheme
+	// proxyFor returns the proxy for a request, or nil if none is needed. proxied is the transport that uses that
+	// proxy.
 	proxyFor func(*http.Request) (*url.URL, error)
 	proxied  *http.Transport
 }
 
-// NewSender returns a sender that reaches public addresses over HTTPS, and the allowed ranges over HTTP or HTTPS. The
-// sender checks the IP address of each direct connection as it is made, so a host name cannot lead it to an internal
-// address outside those ranges.
+// NewSender returns a Sender that may connect to public IP addresses over HTTPS. The allowed parameter lists further IP
+// ranges, such as an internal network, which it may reach over HTTP or HTTPS. The Sender checks the IP address as it
+// dials, so a host name that resolves to an internal address cannot bypass the check.
 //
-// HTTPS goes through the proxy that the variables HTTPS_PROXY and NO_PROXY name, except to the allowed ranges. The
-// sender then looks up the host name itself, and refuses it unless all its addresses are public. The proxy may resolve
-// the name differently, but an internal server has no certificate for an outsider's name, so the TLS handshake fails.
+// The Sender honours HTTPS_PROXY and NO_PROXY, but reaches the allowed ranges directly. Before using a proxy, it
+// resolves the host name itself and requires all of the addresses to be public. If the proxy then resolves the name to
+// an internal server, the TLS handshake fails, because that server has no certificate for the name.
 func NewSender(allowed []netip.Prefix) *Sender {
 	s := &Sender{policy: newPolicy(allowed), proxyFor: http.ProxyFromEnvironment}
 	s.transports = map[string]*http.Transport{
@@ -66,13 +71,13 @@ func NewSender(allowed []netip.Prefix) *Sender {
 		"https": s.newDirectTransport("https"),
 	}
 
-	// This transport checks no address, so it must never connect directly.
+	// This transport does not check IP addresses, so it must never connect directly.
 	s.proxied = s.transports["https"].Clone()
 	s.proxied.DialContext = nil
 	s.proxied.Proxy = func(req *http.Request) (*url.URL, error) {
 		proxy, err := s.proxyFor(req)
 		if err != nil {
-			return nil, errProxy // transportFor sends a request here if the setting is faulty, so that it fails
+			return nil, errProxy // the proxy setting is invalid, so fail rather than bypass the proxy
 		}
 		if proxy == nil {
 			return nil, errProxy // to net/http, a nil proxy means a direct connection
@@ -82,7 +87,8 @@ func NewSender(allowed []netip.Prefix) *Sender {
 	return s
 }
 
-// newDirectTransport returns a transport that connects only to the IP addresses that may be reached with a scheme.
+// newDirectTransport returns a transport, for the given URL scheme, that does not use a proxy. The transport checks
+// each IP address against s.policy just before connecting, to prevent requests to internal servers.
 func (s *Sender) newDirectTransport(scheme string) *http.Transport {
 	// Control runs after the name has been resolved, for each IP address that is about to be dialled.
 	dialer := &net.Dialer{Control: func(_, address string, _ syscall.RawConn) error {
@@ -105,15 +111,18 @@ func (s *Sender) newDirectTransport(scheme string) *http.Transport {
 	}
 }
 
-// transportFor returns the transport of a request whose scheme is http or https.
-// HTTP never uses the proxy: it may reach only the allowed ranges, and those are reached directly.
+// transportFor chooses between a direct connection and the configured proxy for req, whose scheme must be http or
+// https. Before choosing the proxy, it resolves the host name, and returns an error if s.policy forbids an address.
+//
+// Internal IP ranges that the operator has allowed are always reached directly. Plain HTTP is permitted only to those
+// ranges, so it never uses the proxy.
 func (s *Sender) transportFor(req *http.Request) (*http.Transport, error) {
 	direct := s.transports[req.URL.Scheme]
 	if !s.wantsProxy(req) || req.URL.Scheme != "https" {
 		return direct, nil
 	}
 
-	// The proxy would make the connection, so the addresses must be checked beforehand.
+	// Check the addresses now, because the proxy will make the connection and the dialer cannot check them.
 	addresses, err := net.DefaultResolver.LookupNetIP(req.Context(), "ip", req.URL.Hostname())
 	if err != nil {
 		return nil, err
@@ -122,8 +131,8 @@ func (s *Sender) transportFor(req *http.Request) (*http.Transport, error) {
 		if err := s.policy.check("https", ip); err != nil {
 			return nil, err
 		}
-		// Only an allowed range passes the check for HTTP. It is reached directly, by a transport that checks each
-		// address again as it connects.
+		// Only an address in an allowed range passes the check for HTTP. Connect to it directly; the direct transport
+		// checks each address again as it dials.
 		if s.policy.check("http", ip) == nil {
 			return direct, nil
 		}
@@ -131,8 +140,8 @@ func (s *Sender) transportFor(req *http.Request) (*http.Transport, error) {
 	return s.proxied, nil
 }
 
-// wantsProxy reports whether the environment asks for a proxy for a request. A faulty setting counts too, so that the
-// request does not bypass the proxy.
+// wantsProxy reports whether the environment variables specify a proxy for req. It also returns true if the setting is
+// invalid, so that the request fails instead of bypassing the proxy.
 func (s *Sender) wantsProxy(req *http.Request) bool {
 	proxy, err := s.proxyFor(req)
 	if err != nil {
@@ -141,22 +150,25 @@ func (s *Sender) wantsProxy(req *http.Request) bool {
 	return proxy != nil
 }
 
-// endsInNumber matches a host that is not a domain name. Some resolvers read "0x7f000001" or "127.1" as an IP address.
+// endsInNumber matches a host whose last label is a number, and which is therefore not a domain name. Some resolvers
+// read "0x7f000001" or "127.1" as an IP address.
 var endsInNumber = regexp.MustCompile(`(^|\.)(\d+|0x[\da-f]*)$`)
 
-// Check validates an address without resolving its host name. It returns an error if the address cannot be parsed, if
-// its scheme is neither http nor https, if it has no host, or if its host is no IP address but has a number as its last
-// label. It returns [ErrInternal] or [ErrPlain] if the URL alone shows that the address may not be reached.
+// Check validates a URL before it is saved as a destination. It does not resolve the host name, so [Sender.Send] may
+// still reject a URL that passes.
+//
+// The URL must have the scheme http or https, and a host. A disguised IP address, such as "127.1", is not accepted as a
+// host. Check returns [ErrInternal] or [ErrPlain] if the URL alone shows that the Sender may not connect to it.
 func (s *Sender) Check(address string) error {
 	u, err := url.Parse(address)
 	if err != nil {
-		return errAddress // err quotes the address, whose path or query may be secret
+		return errAddress // do not return err: it quotes the URL, whose path or query may be secret
 	}
 	if s.transports[u.Scheme] == nil || u.Hostname() == "" {
 		return errAddress
 	}
 
-	// localhost and the names under it stand for loopback, so they need no lookup. They pass if ::1 or 127.0.0.1 does.
+	// localhost and its subdomains mean loopback, so they need no lookup. Accept them if ::1 or 127.0.0.1 is allowed.
 	host := strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
 	if host == "localhost" || strings.HasSuffix(host, ".localhost") {
 		if s.policy.check(u.Scheme, netip.IPv6Loopback()) == nil {
@@ -171,29 +183,34 @@ func (s *Sender) Check(address string) error {
 		return errAddress
 	}
 
-	// A name may resolve into an allowed range, so HTTP is sure to fail only if there is no such range.
+	// The name might resolve to an allowed range, so HTTP is certain to fail only if no ranges are allowed.
 	if u.Scheme == "http" && len(s.policy.allowed) == 0 {
 		return ErrPlain
 	}
 	return nil
 }
 
-// Send makes one attempt to post a JSON body. id identifies the message: it must be the same in every attempt, and
-// contain no dot. secret is "whsec_" followed by the signing key in base64.
+// Send makes one attempt to post a signed JSON body to a URL. It succeeds only if the receiver responds with a 2xx
+// status within 15 seconds. It does not follow redirects.
 //
-// Send succeeds only if the receiver responds with a 2xx status within 15 seconds. It follows no redirect. The statuses
-// 400, 409, 413 and 422 concern the message, and give an *errs.RejectedError. Any other failure of the post gives an
-// *errs.UnreachableError, with the receiver's Retry-After if there is one. That error matches [ErrInternal] or
-// [ErrPlain] if the address may not be reached. An error quotes neither the body of the response, nor the path and
-// query of the address, which may be secret. A malformed secret, or an address that cannot be parsed or whose scheme is
-// neither http nor https, gives an error of neither type, and nothing is posted.
+// The id parameter identifies the message. It must be the same in every attempt, and must not contain a dot. The secret
+// is "whsec_" followed by the signing key in base64.
+//
+// The error tells the caller whether to retry:
+//
+//   - An *errs.RejectedError means that the receiver refused this message, with status 400, 409, 413 or 422.
+//   - An *errs.UnreachableError reports any other failure to post, with the receiver's Retry-After if there is one. It
+//     matches [ErrInternal] or [ErrPlain] if the destination is forbidden.
+//   - Any other error means that the secret or the URL is malformed, and nothing was sent.
+//
+// Errors never quote the response body, or the URL's path and query, which may be secret.
 func (s *Sender) Send(ctx context.Context, address, secret, id string, body []byte) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {
-		return errAddress // err may quote the address
+		return errAddress // do not return err, which may quote the URL
 	}
 	if s.transports[req.URL.Scheme] == nil {
 		return errAddress
@@ -213,7 +230,8 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	}
 	response, err := transport.RoundTrip(req)
 	if err != nil {
-		// The details of a failure would tell what listens behind the proxy. A timeout is still reported as such.
+		// If the request went through the proxy, hide the details of the failure, which would reveal what is listening
+		// behind the proxy. A timeout is still reported.
 		if transport == s.proxied && ctx.Err() == nil {
 			err = errProxy
 		}
@@ -225,7 +243,8 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 	return statusError(response)
 }
 
-// addSignature sets the three headers of Standard Webhooks.
+// addSignature signs a message with key according to the Standard Webhooks specification. It sets the headers for the
+// message's ID, the current time and the HMAC-SHA256 signature.
 func addSignature(header http.Header, key []byte, id string, body []byte) {
 	now := strconv.FormatInt(time.Now().Unix(), 10)
 	mac := hmac.New(sha256.New, key)
@@ -236,7 +255,9 @@ func addSignature(header http.Header, key []byte, id string, body []byte) {
 	header.Set("Webhook-Signature", "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
 }
 
-// statusError returns the error that [Sender.Send] documents for the status of a response, or nil for 2xx.
+// statusError converts the status of a webhook receiver's response into an error, or nil for 2xx. A status that blames
+// the message itself gives a RejectedError, which is not retried automatically. Any other status gives an
+// UnreachableError, which is retried.
 func statusError(response *http.Response) error {
 	if response.StatusCode/100 == 2 {
 		return nil
@@ -250,16 +271,18 @@ func statusError(response *http.Response) error {
 	return &errs.UnreachableError{Err: err, RetryAfter: retryAfter(response.Header.Get("Retry-After"))}
 }
 
-// retryAfter returns the wait that a header Retry-After asks for, in seconds or as a date, or 0 if it is malformed.
+// retryAfter returns the delay that a Retry-After header asks for. The header may be a number of seconds or a date. The
+// result is 0 if the header is empty, malformed or a date in the past.
 func retryAfter(header string) time.Duration {
 	if at, err := http.ParseTime(header); err == nil {
 		return max(0, time.Until(at))
 	}
-	seconds, _ := strconv.ParseUint(header, 10, 32) // a larger number gives the largest
+	seconds, _ := strconv.ParseUint(header, 10, 32) // a syntax error gives 0, and an overflow gives the maximum
 	return time.Duration(seconds) * time.Second
 }
 
-// parseSecret returns the signing key in a secret.
+// parseSecret decodes the signing key from a webhook secret, which is base64 with an optional "whsec_" prefix. It
+// returns an error if the key is malformed or empty.
 func parseSecret(secret string) ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
 	if err != nil {
@@ -271,8 +294,8 @@ func parseSecret(secret string) ([]byte, error) {
 	return key, nil
 }
 
-// explain returns the error of a request without the IP addresses of the receiver or of this network, because the user
-// who chose the URL will read it.
+// explain converts the error from a failed HTTP request into a translatable message for the user who configured the
+// URL. The message omits IP addresses, so that it does not reveal details of the network.
 func explain(err error) error {
 	if refusal, ok := errors.AsType[*addressError](err); ok {
 		return refusal

@@ -1,9 +1,10 @@
-// Package mail sends notifications as e-mail, through an SMTP server.
+// Package mail sends the engine's notifications as e-mail through an SMTP server. A program that embeds the engine
+// creates a [Sender] and passes it to the notification plugin:
 //
 //	sender, err := mail.NewSender("smtp://motcua:password@mail.ward.example:587", "motcua@ward.example")
 //	plugin := notification.New(notification.Config{Mail: sender}) // for engine.Config.Plugins
 //
-// The package retries nothing and stores nothing; the engine does.
+// A Sender does not queue or retry messages, because the engine does that.
 //
 // The API of this package may change in any release.
 package mail
@@ -28,37 +29,46 @@ import (
 	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
-// timeout is how long the server has for each step.
+// timeout is how long to wait for the SMTP server at each step of sending a message.
 const timeout = 15 * time.Second
 
-// The errors of [NewSender]. They do not quote its arguments.
+// Errors that [NewSender] returns for an invalid server URL or sender address. They do not include the invalid text,
+// because a server URL may contain a password.
 var (
 	ErrServer = errors.New("the address of the SMTP server must be like smtp://user:password@host:587 or smtps://host")
 	ErrFrom   = errors.New("the sender must be an e-mail address")
 )
 
-// Sender sends e-mail. It is safe for concurrent use.
+// Sender sends notifications as e-mail through one SMTP server. Create it with [NewSender]. It is safe for concurrent
+// use.
 type Sender struct {
 	host    string
 	options []mail.Option
 	from    netmail.Address
 }
 
-// NewSender returns a sender that uses a server, without connecting to it.
+// NewSender returns a Sender for the given SMTP server. It validates its arguments, but does not connect.
 //
-// With the scheme smtp, by default at port 587, a server on another machine must offer STARTTLS. With smtps, by
-// default at 465, any server must speak TLS from the start. Its certificate is checked. The messages go in the clear
-// only with smtp to this machine, or with smtp+plain, by default at 25; no password goes to another machine that way.
+// The server parameter is a URL such as "smtp://user:password@host:587". Its scheme selects the encryption and the
+// default port:
 //
-// from is an address, perhaps with a name: "Ward <motcua@ward.example>". The default name is the district's. The
-// sender greets the server with the domain of that address, because many servers refuse a machine's short name.
+//   - smtp (port 587) requires STARTTLS, except for localhost, where the messages cross no network and are not
+//     encrypted.
+//   - smtps (port 465) uses TLS from the start.
+//   - smtp+plain (port 25) is not encrypted, so it allows a password only for localhost.
+//
+// With TLS, the server's certificate is verified.
+//
+// The from parameter is the sender's address, such as "Ward <motcua@ward.example>". If it has no display name, the
+// district's name is used. The address's domain is also sent in the SMTP greeting, because many servers reject a bare
+// host name.
 func NewSender(server, from string) (*Sender, error) {
 	u, err := url.Parse(server)
 	if err != nil {
 		return nil, ErrServer // err quotes the URL, which may hold a password
 	}
-	// A path, a query or a fragment has no meaning here. It can come from an unescaped "/", "?" or "#" in the password,
-	// and then the user's name would be taken for the host.
+	// Reject a path, query or fragment. It may come from an unescaped "/", "?" or "#" in the password, and the user
+	// name would then be mistaken for the host.
 	if u.Hostname() == "" || strings.Trim(u.Path, "/") != "" || u.RawQuery != "" || u.Fragment != "" {
 		return nil, ErrServer
 	}
@@ -77,10 +87,12 @@ func NewSender(server, from string) (*Sender, error) {
 	return sender, nil
 }
 
-// defaultPorts has the port of each scheme.
+// defaultPorts maps each supported URL scheme to its default port.
 var defaultPorts = map[string]string{"smtp": "587", "smtps": "465", "smtp+plain": "25"}
 
-// connectionOptions returns the port, the encryption and the credentials for a server, by the rules of [NewSender].
+// connectionOptions converts an SMTP server's URL into client options for the port, encryption and credentials.
+// [NewSender] describes the supported schemes. It returns [ErrServer] if the scheme or port is invalid, or if a
+// password would be sent unencrypted to another machine.
 func connectionOptions(server *url.URL) ([]mail.Option, error) {
 	port, err := strconv.ParseUint(cmp.Or(server.Port(), defaultPorts[server.Scheme]), 10, 16)
 	if err != nil { // the port is too large, or an unknown scheme has no default
@@ -93,7 +105,7 @@ func connectionOptions(server *url.URL) ([]mail.Option, error) {
 	// A connection carries one message, so it needs no RSET to prepare it for another.
 	options := []mail.Option{mail.WithPort(int(port)), mail.WithTimeout(timeout), mail.WithoutRset()}
 
-	ip, _ := netip.ParseAddr(server.Hostname()) // a name gives the zero address, which is no loopback
+	ip, _ := netip.ParseAddr(server.Hostname()) // a host name gives the zero address, which is not loopback
 	isLocal := server.Hostname() == "localhost" || ip.IsLoopback()
 	exposesPassword := server.User != nil && !isLocal // if the connection is not encrypted
 	auth := mail.SMTPAuthAutoDiscover
@@ -103,8 +115,9 @@ func connectionOptions(server *url.URL) ([]mail.Option, error) {
 	case server.Scheme == "smtp" && !isLocal:
 		options = append(options, mail.WithTLSPolicy(mail.TLSMandatory))
 	case server.Scheme == "smtp", server.Scheme == "smtp+plain" && !exposesPassword:
-		// With smtp, only a server on this machine gets here, so the messages cross no network. A password is sent with
-		// PLAIN, which automatic discovery does not choose on an unencrypted connection.
+		// With the scheme smtp, only a server on this machine reaches this branch, so the messages cross no network.
+		// Select PLAIN authentication explicitly, because automatic discovery does not choose it on an unencrypted
+		// connection.
 		options = append(options, mail.WithTLSPolicy(mail.NoTLS))
 		auth = mail.SMTPAuthPlainNoEnc
 	default: // an unknown scheme, or a password that would go to another machine in the clear
@@ -121,12 +134,15 @@ func connectionOptions(server *url.URL) ([]mail.Option, error) {
 // domain returns the domain of the sender's address.
 func (s *Sender) domain() string { return s.from.Address[strings.LastIndex(s.from.Address, "@")+1:] }
 
-// SendNotification makes one attempt to send a notification by e-mail. Its Message-ID is the same at every
-// attempt. An error names no recipient, and quotes only the code of the server's reply to a message.
+// SendNotification makes one attempt to send a notification by e-mail. Every attempt for the same notification uses the
+// same Message-ID. The type of the error tells the engine whether to retry:
 //
-// The error is an *errs.RejectedError if the recipient's address is invalid, or if the server has refused the message
-// permanently for a reason that concerns only it or its recipient; see classify. It is a plain error if the server has
-// deferred only this message, or if the client's options are invalid. Any other failure is an *errs.UnreachableError.
+//   - *errs.RejectedError: the recipient's address is invalid, or the server has permanently refused this message.
+//   - *errs.UnreachableError: the server cannot be used at present, for any message.
+//   - Any other error: the server has temporarily refused only this message, or the client's options are invalid.
+//
+// To protect personal data, errors omit the recipient's address, and quote only the status codes from the server's
+// reply to a message.
 func (s *Sender) SendNotification(ctx context.Context, notification outbound.Notification) error {
 	message, err := s.compose(notification)
 	if err != nil {
@@ -147,7 +163,7 @@ func (s *Sender) SendNotification(ctx context.Context, notification outbound.Not
 	stop := context.AfterFunc(ctx, func() { _ = conn.Text.Close() })
 	defer stop()
 	err = client.SendWithSMTPClient(conn, message)
-	if message.IsDelivered() { // whatever fails afterwards must not make it come twice
+	if message.IsDelivered() { // ignore err, because a retry would deliver the message twice
 		_ = conn.Quit()
 		return nil
 	}
@@ -160,13 +176,14 @@ func (s *Sender) SendNotification(ctx context.Context, notification outbound.Not
 	return &errs.UnreachableError{Err: errors.New("the SMTP server did not accept the message")}
 }
 
-// compose returns the e-mail for a notification, or an *errs.RejectedError if the recipient's address is invalid.
+// compose builds the plain-text e-mail for a notification. It returns an *errs.RejectedError if the recipient's address
+// is invalid.
 func (s *Sender) compose(notification outbound.Notification) (*mail.Msg, error) {
 	message := mail.NewMsg(mail.WithNoDefaultUserAgent())
 	message.FromMailAddress(&netmail.Address{Name: cmp.Or(s.from.Name, notification.Sender), Address: s.from.Address})
 
 	errRecipient := &errs.RejectedError{Err: errors.New("the recipient's address is invalid"), IsAddress: true}
-	if strings.Contains(notification.To.Email, `"`) { // quotes could hide parameters of the SMTP command
+	if strings.Contains(notification.To.Email, `"`) { // quotes could be used to inject SMTP parameters
 		return nil, errRecipient
 	}
 	if err := message.To(notification.To.Email); err != nil {
@@ -174,45 +191,50 @@ func (s *Sender) compose(notification outbound.Notification) (*mail.Msg, error) 
 	}
 
 	if notification.ReplyTo != "" {
-		// An address that the library rejects sets no header. That must not keep the message from its recipient.
+		// Ignore an invalid Reply-To address, so that the message is still sent without that header.
 		_ = message.ReplyTo(notification.ReplyTo)
 	}
 
 	message.Subject(notification.Subject)
 	message.SetMessageIDWithValue(notification.ID + "@" + s.domain())
-	message.SetGenHeader("Auto-Submitted", "auto-generated") // so that nobody's absence note answers
+	message.SetGenHeader("Auto-Submitted", "auto-generated") // suppresses out-of-office replies
 	message.SetGenHeader(mail.HeaderContentLang, string(notification.Language))
 	message.SetBodyString(mail.TypeTextPlain, notification.Text)
 	return message, nil
 }
 
 var (
-	// enhancedCode finds a status code of RFC 3463, which some servers give without announcing it.
+	// enhancedCode extracts an RFC 3463 status code, such as 5.1.1, from an SMTP reply. Some servers send these codes
+	// without advertising the extension.
 	enhancedCode = regexp.MustCompile(`\b[45]\d\d[ -]"?([45]\.\d{1,3}\.\d{1,3})\b`)
-	// aboutAddress matches the status codes that say that the recipient does not exist, and aboutMailbox those of a
-	// mailbox that takes no such message at present.
+	// aboutAddress matches the RFC 3463 codes for an address that is invalid or does not exist. aboutMailbox matches
+	// the codes for a mailbox that cannot accept the message, for example because it is full.
 	aboutAddress = regexp.MustCompile(`^.\.(1\.([1-46]|10)|2\.1)$`)
 	aboutMailbox = regexp.MustCompile(`^.\.2\.[023]$`)
-	// aboutClient matches the words of a server that gives no status code, and refuses this client whatever the recipient.
+	// aboutClient matches words in an SMTP reply which suggest that the server refuses this client, whoever the
+	// recipient is. It is used for replies without an RFC 3463 code.
 	aboutClient = regexp.MustCompile(`(?i)\s(relay|auth|sender|helo|ehlo)`)
 )
 
-// classify returns an *errs.UnreachableError for a failure that concerns the server. For one that concerns only this
-// message or its recipient, it returns an *errs.RejectedError if the failure is permanent, and otherwise a plain error.
+// classify converts a failed SMTP send into an error that tells the engine whether to retry:
 //
-// Many servers report a fault of the client, such as its greeting or a missing password, only in their answer to the
-// recipient. That must not condemn the address.
+//   - A failure that would affect any message gives an *errs.UnreachableError.
+//   - A permanent failure of only this message or its recipient gives an *errs.RejectedError.
+//   - A temporary failure of only this message or its recipient gives a plain error.
+//
+// Many servers report a problem with this client, such as a missing password, by rejecting the recipient. classify
+// therefore examines the reply before it marks the recipient's address as invalid.
 func classify(failure *mail.SendError, recipient string) error {
 	code := failure.ErrorCode()
 	answer := strings.ReplaceAll(failure.Error(), recipient, "") // the patterns must not match within the address
 	status := enhancedStatus(answer)
 
-	// Only the replies to the recipient and to the end of the content are taken to concern this one message.
+	// Only the replies to RCPT TO and to the end of DATA are taken to concern this particular message.
 	var isAboutAddress, isAboutMessage bool
 	switch failure.Reason {
 	case mail.ErrSMTPRcptTo:
-		// Without an enhanced status the basic code decides, unless the words blame this client. 450 needs no such
-		// care: it is temporary, so taking it for a busy mailbox defers this message and condemns no address.
+		// Prefer a detailed status such as 5.1.1. If there is none, go by the three-digit code, unless the reply's text
+		// blames this client. Code 450 needs no such check: it is temporary, so at worst the message is retried later.
 		goesByCode := status == "" && !aboutClient.MatchString(answer)
 		isUnknownMailbox := goesByCode && slices.Contains([]int{501, 550, 551, 553}, code)
 		isFullMailbox := goesByCode && (code == 452 || code == 552)
@@ -220,8 +242,8 @@ func classify(failure *mail.SendError, recipient string) error {
 		isAboutAddress = aboutAddress.MatchString(status) || isUnknownMailbox
 		isAboutMessage = aboutMailbox.MatchString(status) || isBusyMailbox || isFullMailbox
 	case mail.ErrSMTPDataClose:
-		// A refused content concerns this message, except for two failures that the next message would meet too. The
-		// status X.4.5 means that the mail system is congested, or that the sender's quota is used up.
+		// A refusal of the content concerns only this message, unless the server is gone or congested. Status X.4.5
+		// means that the mail system is congested, or that the sender's quota is used up.
 		isServerGone := code == 0 || code == 421 // no reply, or the server is closing the connection
 		isCongested := strings.HasSuffix(status, ".4.5")
 		isAboutAddress = aboutAddress.MatchString(status) // a server may check the recipient only at this point
@@ -239,8 +261,8 @@ func classify(failure *mail.SendError, recipient string) error {
 	return err
 }
 
-// enhancedStatus returns the status code of RFC 3463 in a server's answer. It returns "" if there is none, or only
-// X.0.0, which says nothing.
+// enhancedStatus returns the RFC 3463 status code in an SMTP server's reply, such as "5.1.1" in "550 5.1.1 User
+// unknown". It returns "" if the reply has no such code, or only the uninformative code X.0.0.
 func enhancedStatus(answer string) string {
 	match := enhancedCode.FindStringSubmatch(answer)
 	if match == nil || strings.HasSuffix(match[1], ".0.0") {

@@ -9,14 +9,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Limits on what is said about one upload.
+// Limits on the number and length of the error messages for one uploaded workbook.
 const (
 	maxRemarks = 100
-	maxQuoted  = 200  // letters of a cell or a name
-	maxDetail  = 1000 // letters of a text that may quote several cells, such as an error of the engine
+	maxQuoted  = 200  // characters quoted from a cell or a name
+	maxDetail  = 1000 // characters of a nested message, such as an error from the engine
 )
 
-// place is a row of a sheet or, with line 0, a whole file.
+// place is the location that an error message refers to. It is a row of a sheet, or a whole file if line is 0.
 type place struct {
 	sheet string
 	line  int
@@ -33,16 +33,18 @@ func (p place) compare(other place) int {
 	return cmp.Or(cmp.Compare(p.sheet, other.sheet), p.line-other.line)
 }
 
-// remark is what is wrong at a place, with its remedy.
+// remark is one error or warning about an uploaded workbook, with the row that it refers to.
 type remark struct {
 	place
 	message i18n.Text
 }
 
-// Remarks are errors or warnings, each with its sheet, row and remedy.
+// Remarks is a list of errors or warnings about an uploaded workbook. Each identifies a sheet and row. Use
+// [Remarks.Lines] to display them.
 type Remarks []remark
 
-// add keeps a remark, unless it is a repetition or there are too many. It shortens the texts among args.
+// add appends an error or warning about the given place in the workbook, formatted from msg and args. Long texts in
+// args are truncated in place. It does nothing if r already has the same remark, or has more than maxRemarks remarks.
 func (r *Remarks) add(at place, msg i18n.Msg, args ...any) {
 	if r.isOverfull() {
 		return
@@ -63,10 +65,11 @@ func (r *Remarks) add(at place, msg i18n.Msg, args ...any) {
 	}
 }
 
-// isOverfull reports whether there are more remarks than are shown, so that it is useless to look for others.
+// isOverfull reports whether r has more remarks than will be displayed. Callers can then stop looking for further
+// problems.
 func (r Remarks) isOverfull() bool { return len(r) > maxRemarks }
 
-// shorten cuts a text after a number of letters.
+// shorten truncates text to the given number of characters, and appends "…" if it removed anything.
 func shorten(text string, letters int) string {
 	if start := fmt.Sprintf("%.*s", letters, text); start != text {
 		return start + "…"
@@ -74,7 +77,8 @@ func shorten(text string, letters int) string {
 	return text
 }
 
-// texts returns the remarks in the order of the rows.
+// texts returns the remarks as messages that begin with their location, sorted by sheet and row. It lists at most
+// maxRemarks remarks, and adds a final message if there are more.
 func (r Remarks) texts() (texts []i18n.Text) {
 	byPlace := func(a, b remark) int { return a.compare(b.place) }
 	shown := r[:min(len(r), maxRemarks)]
@@ -87,7 +91,8 @@ func (r Remarks) texts() (texts []i18n.Text) {
 	return texts
 }
 
-// Lines returns one line for each remark, in the order of the rows. After 100, a last line says that there are more.
+// Lines formats the remarks for display in the given language, one per line, sorted by sheet and row. It lists at most
+// 100 remarks, and adds a final line if there are more.
 func (r Remarks) Lines(lang i18n.Lang) (lines []string) {
 	for _, text := range r.texts() {
 		lines = append(lines, text.In(lang))
@@ -95,7 +100,8 @@ func (r Remarks) Lines(lang i18n.Lang) (lines []string) {
 	return lines
 }
 
-// refusal returns the error for a workbook that has these faults. Its message has a line for each.
+// refusal returns the errs.ErrInvalid with which to reject a workbook that has the errors in r. The message has a
+// heading, and then one line for each error.
 func (r Remarks) refusal() error {
 	heading := i18n.T("nothing was loaded; correct the following, and load the workbook again")
 	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.Join(slices.Insert(r.texts(), 0, heading), "\n")}

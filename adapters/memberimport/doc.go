@@ -1,10 +1,14 @@
-// Package memberimport loads the workbook that lists the members of a province: a sheet of districts, and a sheet of
-// staff. The rows become ordinary district files, all of which are checked before any is loaded.
+// Package memberimport creates and updates many districts at once from a spreadsheet workbook. The command "motcua
+// district load" and the administrators' web pages use it to set up the members of a province, which are its wards and
+// departments.
 //
-// A row is identified by its code, and only a district without staff takes staff rows. So a workbook can be loaded
-// again, after an interruption or with more rows, and undoes no change that was made since.
+// The workbook has a sheet of districts and a sheet of staff. [WriteBlank] writes an empty workbook to fill in.
+// [Loader.Load] converts the rows to ordinary district files (the YAML configuration of a district), and checks all the
+// files before it loads any.
 //
-// sheet.go and role.go read the rows, plan.go and staff.go make files of them, and load.go checks and loads the files.
+// A workbook can safely be loaded again, after an interruption or with more rows. Districts are matched by their
+// official code. Staff rows are loaded only into districts that have no staff yet. A cell is ignored if the district
+// once had its value and has since replaced it.
 //
 // The API of this package may change in any release.
 package memberimport

@@ -17,25 +17,29 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Loader loads workbooks for one caller.
+// Loader imports a province's districts and staff from a spreadsheet workbook, on behalf of one user.
 type Loader struct {
-	// Engine is asked which codes and logins are taken.
+	// Engine is used to find the district codes and logins that are already in use, in any province.
 	Engine *engine.Engine
-	// Client loads the files. It must be the operator, or an administrator of the province.
+	// Client makes the changes. It must act as the operator, or as an administrator of the province.
 	Client *engine.Client
-	// Province is the id of the province. It may be empty if there is only one.
+	// Province is the id of the province. It may be empty if the database has only one province.
 	Province string
-	// Options are those of [admin.Client.LoadDistricts].
+	// Options is passed to [admin.Client.LoadDistricts], for example to request a dry run.
 	Options admin.LoadOptions
 }
 
-// Load loads a workbook, or its sheets as CSV files. The notes name the rows that were left out, and any warnings.
+// Load creates or updates the districts and staff listed in files, which hold a workbook or its sheets as CSV. It
+// returns the changes made, and notes about warnings and skipped rows.
 //
-// If any row is faulty, nothing is loaded, and the error is an [errs.ErrInvalid] whose message has a heading and then
-// a line for each fault, up to 100. Each district has a transaction of its own. After any other error, the effect has
-// those that were loaded, and the same call loads the rest.
+// If any row is invalid, nothing is loaded. The error is then an [errs.ErrInvalid] whose message lists up to 100
+// problems, one per line below a heading.
+//
+// Each district is loaded in its own transaction, so any other error can leave the import incomplete. The effect then
+// lists the districts that were loaded, and repeating the call loads the rest.
 func (l Loader) Load(ctx context.Context, files ...source.File) (effect admin.Effect, notes Remarks, err error) {
-	// A conflict means that somebody changed a district after it was exported. The next attempt exports it again.
+	// A conflict means that somebody changed a district after its configuration was read. The next attempt reads it
+	// again.
 	const attempts = 3
 	for range attempts {
 		effect, notes, err = l.loadOnce(ctx, files)
@@ -46,14 +50,16 @@ func (l Loader) Load(ctx context.Context, files ...source.File) (effect admin.Ef
 	return effect, notes, err
 }
 
-// loadOnce exports the districts that the workbook names, applies its rows to them, and loads the result.
+// loadOnce makes one attempt at [Loader.Load]. It reads the current configuration of the districts that the workbook
+// lists, applies the workbook's rows, and saves the result. It returns errs.ErrConflict if a concurrent change to a
+// district gets in the way.
 func (l Loader) loadOnce(ctx context.Context, files []source.File) (effect admin.Effect, notes Remarks, err error) {
 	planned, err := l.plan(ctx, files)
 	if err != nil {
 		return admin.Effect{}, nil, err
 	}
 
-	// The files are tried even if some rows are known to be faulty, so that the user learns of all faults at once.
+	// If some rows are already known to be invalid, still do a dry run, so that the user sees all the errors at once.
 	l.Options.DryRun = l.Options.DryRun || len(planned.diagnostics) > 0
 	if !planned.diagnostics.isOverfull() {
 		effect, err = admin.For(l.Client.InDistrict("")).LoadDistricts(ctx, planned.files(), l.Options)
@@ -72,7 +78,11 @@ func (l Loader) loadOnce(ctx context.Context, files []source.File) (effect admin
 	return effect, planned.notes, nil
 }
 
-// plan makes the district files of a workbook.
+// plan parses the uploaded workbook, and returns the new configuration of each district that it lists. For an existing
+// district, the rows are applied to a copy of its current configuration. Nothing is written.
+//
+// Errors in individual rows are collected in the result's diagnostics. If a sheet is unusable, or reading the rows
+// gives too many errors, plan stops early and returns an error instead.
 func (l Loader) plan(ctx context.Context, files []source.File) (*plan, error) {
 	existing, err := l.readDistricts(ctx)
 	if err != nil {
@@ -107,14 +117,16 @@ func (l Loader) plan(ctx context.Context, files []source.File) (*plan, error) {
 	return planned, nil
 }
 
-// readDistricts returns all districts, including those that others continue.
+// readDistricts returns the organisation and staff of every district in the database, keyed by district id. It includes
+// former districts that were merged into others. It returns errs.ErrUnavailable if a district is unreachable, because
+// the import would otherwise mistake that district for a new district.
 func (l Loader) readDistricts(ctx context.Context) (signin.Officers, error) {
 	current, err := signin.ReadOfficers(ctx, l.Engine, "")
 	if err != nil {
 		return nil, err
 	}
 
-	// The rosters omit a district that does not answer, whose row would be taken for a new one. Any query names those.
+	// ReadOfficers silently omits unreachable districts. Run a trivial case query, because its result lists them.
 	probe, err := l.Engine.Operator().Cases(ctx, view.Query{Limit: 1})
 	if err != nil {
 		return nil, err
@@ -136,7 +148,9 @@ func (l Loader) readDistricts(ctx context.Context) (signin.Officers, error) {
 	return all, nil
 }
 
-// findProvince returns the file of the named province, or else of the only one.
+// findProvince returns the configuration of the province that the workbook's districts belong to. The province is
+// itself a district, and l.Province gives its id. If l.Province is "", the database must have exactly one province.
+// findProvince returns errs.ErrInvalid if it finds none, or several.
 func (l Loader) findProvince(ctx context.Context, existing signin.Officers) (*organisation.File, error) {
 	var found []string
 	for _, id := range slices.Sorted(maps.Keys(existing)) {
@@ -155,7 +169,8 @@ func (l Loader) findProvince(ctx context.Context, existing signin.Officers) (*or
 	return l.export(ctx, found[0])
 }
 
-// export returns the file of a district. It names its base, so loading it undoes nothing that is done meanwhile.
+// export returns a district's current configuration as a district file that can be edited and loaded again. The file
+// records the version from which it was exported, so loading it does not undo changes made in the meantime.
 func (l Loader) export(ctx context.Context, district string) (*organisation.File, error) {
 	exported, err := admin.For(l.Client.InDistrict(district)).DistrictFile(ctx)
 	if err != nil {
@@ -164,7 +179,8 @@ func (l Loader) export(ctx context.Context, district string) (*organisation.File
 	return source.District("", []byte(exported.File)).File, nil
 }
 
-// files returns the district files, each named by the id of its district.
+// files returns the planned configuration of each district as a YAML file, ready to be loaded. Each file's name is the
+// district's id.
 func (p *plan) files() (files []source.File) {
 	for _, m := range p.members {
 		files = append(files, source.File{Name: m.id, Text: source.FormatDistrict(m.file)})
@@ -172,11 +188,14 @@ func (p *plan) files() (files []source.File) {
 	return files
 }
 
-// addRefusal reports the errors of the district files at the rows that they come from. It ignores other errors.
+// addRefusal reports why the engine rejected an import, in terms of workbook rows. The import converts the workbook
+// into configuration files, and the engine's errors refer to those files, which the user has never seen. addRefusal
+// finds the row behind each error, and adds the error to p.diagnostics. It ignores errors that belong to no row, such
+// as a database failure.
 func (p *plan) addRefusal(err error) {
 	refused, hasDiagnostics := errors.AsType[*source.Error](err)
 	if !hasDiagnostics {
-		// Only the refusal of a single file can come without its name.
+		// If there is only one file, the engine may reject it without naming the file.
 		isRefusal := errors.Is(err, errs.ErrInvalid) || errors.Is(err, errs.ErrDenied)
 		if isRefusal && len(p.members) == 1 {
 			p.diagnostics.add(p.members[0].row.place, "%v", i18n.ErrorText(err))
@@ -191,7 +210,9 @@ func (p *plan) addRefusal(err error) {
 	}
 }
 
-// takeWarnings turns the warnings of an effect into notes, because they cite files that the user has never seen.
+// takeWarnings moves the warnings about each imported district from effect to p.notes, where they refer to the
+// district's row in the workbook. The original warnings cite positions in generated files, which the user has never
+// seen.
 func (p *plan) takeWarnings(effect *admin.Effect) {
 	for i, district := range effect.Districts {
 		m := p.memberWithID(district.District)
@@ -206,7 +227,7 @@ func (p *plan) takeWarnings(effect *admin.Effect) {
 	}
 }
 
-// memberWithID returns the member that describes a district, or nil.
+// memberWithID returns the district with the given id among those that the workbook lists, or nil.
 func (p *plan) memberWithID(id string) *member {
 	if i := slices.IndexFunc(p.members, func(m *member) bool { return m.id == id }); i >= 0 {
 		return p.members[i]

@@ -11,13 +11,16 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// isRenamed reports whether the member's row has another title than its file.
+// isRenamed reports whether the district's row in the workbook gives a title that differs from the district's current
+// title. A cell that is empty, or that matches the title in either language, is not a change.
 func (m *member) isRenamed() bool {
 	title := m.row.cell(titleColumn)
 	return title != "" && title != m.file.Title.VI && title != m.file.Title.EN && !titleOf(title).Equal(m.file.Title)
 }
 
-// hasFormerTitle reports whether the row of an existing member has a title that the district has replaced.
+// hasFormerTitle reports whether the workbook's row for an existing district gives a title that the district used to
+// have, but has since changed. The import ignores such a title, so that loading an old workbook does not undo a
+// renaming.
 func (l Loader) hasFormerTitle(ctx context.Context, m *member) (bool, error) {
 	if !m.isRenamed() {
 		return false, nil
@@ -43,8 +46,11 @@ func (l Loader) hasFormerTitle(ctx context.Context, m *member) (bool, error) {
 	return false, nil
 }
 
-// accepts reports whether a cell is to be applied. It is not if it is empty, or if the district has had its value and
-// replaced it. hasValue tells whether the district had the value at some time.
+// accepts reports whether the import should copy a workbook cell's value into a district's configuration. It returns
+// false if the cell is empty. It also returns false, and adds a note for the user, if the district once had the value
+// but has since changed it. This keeps an old workbook from undoing later changes.
+//
+// The hasValue function reports whether one version of the district's configuration has the cell's value.
 func (p *plan) accepts(m *member, cell string, hasValue func(*organisation.View) bool) bool {
 	if cell == "" {
 		return false
@@ -63,6 +69,8 @@ func (p *plan) accepts(m *member, cell string, hasValue func(*organisation.View)
 	return true
 }
 
+// noteOutdated tells the user that a workbook cell was ignored because it is out of date. The district once had the
+// cell's value but has since changed it, and the import must not undo that change.
 func (p *plan) noteOutdated(m *member, cell string) {
 	p.notes.add(m.row.place, "«%s» was ignored, because «%v» had this value before and has since changed it; to restore the value, edit that district directly",
 		cell, m.file.Title)

@@ -18,37 +18,50 @@ const (
 	departmentLevel = "province"
 )
 
-// levels has the levels by the folded words for them. An empty cell stands for a ward.
+// levels interprets the workbook's Level column, which says whether a district is a ward (the lowest level of
+// government) or a department of the province. The keys are the accepted English and Vietnamese words, normalised with
+// i18n.Fold. An empty cell means a ward.
 var levels = map[string]string{
 	"": wardLevel, wardLevel: wardLevel, "ward": wardLevel, "xa": wardLevel, "capxa": wardLevel, "phuong": wardLevel,
 	"dackhu": wardLevel, departmentLevel: departmentLevel, "tinh": departmentLevel, "captinh": departmentLevel,
 }
 
-// plan turns the rows of a book into district files. It reads no store.
+// plan holds the state for converting the rows of a workbook into configuration files for a province's districts. Its
+// methods do not access the database.
 type plan struct {
 	*book
 	province *organisation.File
-	existing signin.Officers // all districts of the store, including those that were merged into others
+	existing signin.Officers // all districts in the database, including those that were merged into others
 	members  []*member       // the districts that have a row in either sheet
 	byCode   map[string]*member
 	notes    Remarks
 }
 
-// member is a district of the province, as the workbook leaves it.
+// member holds the state of the import for one district of the province. The district is either a ward (the lowest
+// level of government) or a department of the province.
 type member struct {
-	row          row // in the sheet of districts; only the place of the first staff row if that sheet lacks it
+	row          row // its row in the sheet of districts; if it has none, only the location of its first staff row
 	staff        []row
 	id           string
 	isNew        bool
 	isDepartment bool
-	keepsTitle   bool                           // its row has a title that it has replaced
-	units        []organisation.StandardUnit    // those that a cell may name
-	file         *organisation.File             // for an existing district, the loader sets it between newPlan and fill
-	posts        map[string]row                 // the staff rows, by their path in the file
-	people       map[string]organisation.Person // those of the staff rows, by login
+	// whether to ignore the row's title, because the district has since been renamed
+	keepsTitle bool
+	units      []organisation.StandardUnit // the units that workbook cells may refer to
+	// file is the configuration that will be loaded. For an existing district, it starts as a copy of the current
+	// configuration, which Loader.plan sets before it calls fill.
+	file *organisation.File
+	// posts holds the staff rows that were added to the file, keyed by their location in it:
+	// "units.UNIT.officers.LOGIN".
+	posts  map[string]row
+	people map[string]organisation.Person // the personal details from the staff rows, keyed by login
 }
 
-// newPlan finds the district of each row.
+// newPlan matches each row of a workbook to a new or existing district of the province, by the row's district code. It
+// records invalid rows in the plan's diagnostics, and drops districts that have been merged into another.
+//
+// To complete the plan, the caller must store each existing district's current configuration in [member.file], and then
+// call [plan.fill].
 func newPlan(rows *book, province *organisation.File, existing signin.Officers) *plan {
 	p := &plan{book: rows, province: province, existing: existing, byCode: map[string]*member{}}
 	p.indexExisting()
@@ -72,15 +85,19 @@ func newPlan(rows *book, province *organisation.File, existing signin.Officers) 
 	return p
 }
 
-// codeKey returns a code as it is compared. A spreadsheet drops the leading zeros of what it takes for a number.
+// codeKey normalises a district's official code for comparison. It converts the code to upper case, and strips the
+// leading zeros and apostrophes that a spreadsheet may drop or add. For example, "00004", "'00004" and "4" all give
+// "4".
 func codeKey(code string) string { return strings.TrimLeft(strings.ToUpper(code), "'0") }
 
-// indexExisting enters the districts that the province has already under their codes.
+// indexExisting adds the province's existing districts to p.byCode, so that workbook rows can be matched to them by
+// official code. After a merger, the former district and its successor may have the same code. The code then refers to
+// the successor.
 func (p *plan) indexExisting() {
 	for _, id := range slices.Sorted(maps.Keys(p.existing)) {
 		org := p.existing[id].Organisation
 		key := codeKey(ownCode(p.existing[id].Timeline))
-		isSuperseded := org.ContinuedBy() != "" && p.byCode[key] != nil // a successor may have kept the code
+		isSuperseded := org.ContinuedBy() != "" && p.byCode[key] != nil
 		if org.Province() != p.province.District || key == "" || isSuperseded {
 			continue
 		}
@@ -93,7 +110,9 @@ func (p *plan) indexExisting() {
 	}
 }
 
-// ownCode returns the last code that a district had before any merger, which gave it the code of its successor.
+// ownCode returns the official code that identifies a district in a workbook, given the district's configuration
+// history. This is the district's latest code, unless the district has been merged into another. A merged district
+// takes over its successor's code, so ownCode then returns the last code from before the merger.
 func ownCode(timeline *organisation.Timeline) (code string) {
 	for change := timeline.NextChange(time.Time{}); !change.IsZero(); {
 		after := change.Add(calendar.Tick)
@@ -105,7 +124,8 @@ func ownCode(timeline *organisation.Timeline) (code string) {
 	return code
 }
 
-// find returns the district with a code, or reports that there is none.
+// find returns the province's district with the given official code. If there is no such district, it records an error
+// for the given place in the workbook, and returns nil.
 func (p *plan) find(at place, code string) *member {
 	m := p.byCode[codeKey(code)]
 	if m == nil {
@@ -114,7 +134,8 @@ func (p *plan) find(at place, code string) *member {
 	return m
 }
 
-// list adds a district to those that are loaded, unless an earlier row has done so.
+// list adds a district to the set that the import will load, and remembers the workbook row that names it. It does
+// nothing if the district has already been added.
 func (p *plan) list(m *member, r row) {
 	if !m.isListed() {
 		m.row = r
@@ -122,9 +143,12 @@ func (p *plan) list(m *member, r row) {
 	}
 }
 
+// isListed reports whether a workbook row has already added m to the districts to be loaded.
 func (m *member) isListed() bool { return m.row.line != 0 }
 
-// addDistrict takes a row of the sheet of districts.
+// addDistrict processes one row of the workbook's sheet of districts. It finds the existing district with the row's
+// code, or else plans a new district, and adds it to p.members. Errors, such as a duplicate code, are recorded in
+// p.diagnostics.
 func (p *plan) addDistrict(r row) {
 	level, isLevel := levels[i18n.Fold(r.cell(levelColumn))]
 	if !isLevel {
@@ -149,17 +173,20 @@ func (p *plan) addDistrict(r row) {
 }
 
 const (
-	// wardCodeDigits is the length of a ward's statistical code.
+	// wardCodeDigits is the number of digits in a ward's official statistical code, such as "00004".
 	wardCodeDigits = 5
-	// maxID is the most bytes of a district's id.
+	// maxID is the maximum length of a district's id, in bytes.
 	maxID = 64
 )
 
-// bareNumber matches a code that may have lost its leading zeros.
+// bareNumber matches a district code that is a plain number, from which a spreadsheet may have dropped leading zeros.
 var bareNumber = regexp.MustCompile(`^[1-9]\d*$`)
 
-// newMember returns the district that a row creates. Its id has the code, because titles that differ only in their
-// accents fold to the same letters.
+// newMember returns a new district for a workbook row whose code matches no existing district. It records an error if
+// the code is invalid. A ward's numeric code is padded to five digits, because spreadsheets drop leading zeros.
+//
+// The district's id combines its title and code: "Phường An Hòa" with code 4 gives "phuong-an-hoa-00004". The code
+// keeps the ids distinct when two titles differ only in their accents.
 func (p *plan) newMember(r row, isDepartment bool) *member {
 	m := &member{isNew: true, isDepartment: isDepartment}
 	code := strings.ToUpper(strings.TrimPrefix(r.cell(codeColumn), "'"))
@@ -181,7 +208,8 @@ func (p *plan) newMember(r row, isDepartment bool) *member {
 	return m
 }
 
-// titleOf reads a title, which may have the form "Vietnamese | English".
+// titleOf parses the title in a workbook cell. The cell has either the form "Vietnamese | English", or a single title
+// that is used for both languages.
 func titleOf(cell string) i18n.Text {
 	if title, ok := i18n.Parse(cell); ok {
 		return title
@@ -189,7 +217,9 @@ func titleOf(cell string) i18n.Text {
 	return i18n.Verbatim(strings.ReplaceAll(cell, "|", "/"))
 }
 
-// leaveOutIfMerged reports, with a note, that a district has become part of another. An old sheet still lists it.
+// leaveOutIfMerged reports whether district m has been merged into another district, and so must be left out of the
+// import. An old workbook may still list such a district. If the result is true, a note for the user is added to
+// p.notes.
 func (p *plan) leaveOutIfMerged(m *member) bool {
 	if m.isNew {
 		return false
@@ -201,7 +231,13 @@ func (p *plan) leaveOutIfMerged(m *member) bool {
 	return successor != ""
 }
 
-// checkIsNew refuses a row with an unknown code that would replace a district, or make a duplicate of one.
+// checkIsNew verifies that a district which the import is about to create does not clash with another district. It
+// records an error in p.diagnostics in these situations:
+//
+//   - An existing district has the same code or id.
+//   - An existing district of the province has the same title, and is not listed in the workbook. The row probably
+//     means that district, but has a mistyped code.
+//   - An earlier row creates a district with the same id.
 func (p *plan) checkIsNew(m *member) {
 	for id, other := range p.existing {
 		org := other.Organisation
@@ -224,9 +260,13 @@ func (p *plan) checkIsNew(m *member) {
 	}
 }
 
-// fill writes the rows into the files. An empty or outdated cell changes nothing.
+// fill applies the workbook's rows to the configuration file of each district in the plan. It sets the staff, title,
+// classes, role assignments and contact details, and records any errors in p.diagnostics.
+//
+// It ignores empty cells. It also ignores a value that a district once had and has since changed, so that an old
+// workbook cannot undo the change.
 func (p *plan) fill() {
-	p.addAllStaff() // first, because it creates the units of departments
+	p.addAllStaff() // first, because it also creates units, to which the cells below may refer
 
 	isRoleColumn := p.roleColumns()
 	for _, m := range p.members {
@@ -245,12 +285,14 @@ func (p *plan) fill() {
 				p.bind(m, strings.ToLower(heading.EN), m.row.cells[i])
 			}
 		}
-		p.addContact(m) // after the bindings, which say where a department's desk is
+		p.addContact(m) // must follow bind, which may choose the unit that receives applications
 		p.checkRoles(m)
 	}
 }
 
-// addClasses gives a district the classes of its row.
+// addClasses copies the Classes cell of a district's workbook row to its configuration file. A class is a category of
+// district, such as "remote", for which procedures can set different time limits. The cell is ignored if it is empty,
+// or if the district once had those classes and has since changed them.
 func (p *plan) addClasses(m *member) {
 	classes := slices.Sorted(slices.Values(m.row.names(classesColumn)))
 	hasClasses := func(org *organisation.View) bool {
@@ -261,10 +303,14 @@ func (p *plan) addClasses(m *member) {
 	}
 }
 
-// phoneWithoutZero matches a telephone number that a spreadsheet has taken for a number. Hotlines begin with 1.
+// phoneWithoutZero matches a Vietnamese telephone number whose leading 0 a spreadsheet has dropped. It excludes numbers
+// that begin with 1, because hotlines have no leading 0.
 var phoneWithoutZero = regexp.MustCompile(`^[2-9]\d{8,9}$`)
 
-// addContact gives a district's desk the address and the telephone of its row.
+// addContact copies the address and telephone number from a district's workbook row to the units that receive its
+// applications. It ignores an empty cell. It also ignores a value that the district once had and has since changed, so
+// that an old workbook cannot undo the change. It adds a warning if the telephone number seems to have lost its leading
+// 0.
 func (p *plan) addContact(m *member) {
 	address, phone := m.row.cell(addressColumn), m.row.cell(phoneColumn)
 	if address == "" && phone == "" {
@@ -286,11 +332,14 @@ func (p *plan) addContact(m *member) {
 	}
 }
 
-// deskUnits returns the units that are bound to deskRole. If none is, it returns the topmost units, whose contact
-// details apply to all below them.
+// deskUnits returns the ids of the units that should get a district's address and telephone number. These are its front
+// desks: the units that receive applications. If the district has no front desk, deskUnits returns its top-level units,
+// because lower units inherit their contact details.
 func (p *plan) deskUnits(m *member) []string {
 	bindings := m.file.Roles
-	if m.isNew && !m.isDepartment { // it gets its copy of the standard when it is loaded
+	// A ward (the lowest level of government) inherits role assignments from its province. A new ward's configuration
+	// does not include them yet, so add them here.
+	if m.isNew && !m.isDepartment {
 		bindings = slices.Concat(bindings, p.province.Wards.Roles)
 	}
 
@@ -313,11 +362,17 @@ func (p *plan) deskUnits(m *member) []string {
 
 var (
 	roleName = regexp.MustCompile(`^[a-z][a-z0-9_@]*$`)
-	// unitReference matches the beginning of «CODE: unit's title».
+	// unitReference matches the start of a cell that refers to a unit by district code and title, such as "H26.1: North
+	// branch".
 	unitReference = regexp.MustCompile(`^[\w.]*\d[\w.]* ?: ?\pL`)
 )
 
-// roleColumns tells the columns of roles from those that the office keeps for itself, such as row numbers or notes.
+// roleColumns finds the role columns in the workbook's sheet of districts, and returns their headings. A user can add
+// such a column to assign a role to a unit. Its heading is the role's name, such as "land_office". Its cells name a
+// district and a unit, such as "H26.1: North branch".
+//
+// Users may also add columns for their own notes. An extra column therefore counts as a role column only if its heading
+// contains "_", or if one of its cells names a unit in this way.
 func (p *plan) roleColumns() map[i18n.Text]bool {
 	isRole := map[i18n.Text]bool{}
 	for _, r := range p.districts {
@@ -332,7 +387,14 @@ func (p *plan) roleColumns() map[i18n.Text]bool {
 	return isRole
 }
 
-// bind binds a role of a district to the unit that a cell names.
+// bind applies a workbook cell that says which unit performs a role for a district (m). It replaces any earlier
+// assignment of the role in that district's configuration file. Errors are recorded in p.diagnostics.
+//
+// The cell holds a district code and a unit title, such as "H26.1: North branch". The code identifies the district that
+// has the unit (office), which need not be m.
+//
+// If m once had this assignment and has since changed it, the cell is ignored, so that an old workbook cannot undo the
+// change.
 func (p *plan) bind(m *member, role, cell string) {
 	at := m.row.place
 	if !roleName.MatchString(role) {
@@ -368,8 +430,9 @@ func (p *plan) bind(m *member, role, cell string) {
 	m.file.Roles = append(m.file.Roles, organisation.Binding{Role: role, Units: []string{unit}})
 }
 
-// findUnit returns the id of a district's unit with a title, or reports that there is none. Accents and punctuation
-// matter only where they tell two units apart.
+// findUnit returns the id of the district's unit that has the given title. It prefers a title that matches exactly,
+// apart from case. Failing that, it ignores accents and punctuation, provided that only one unit then matches. If it
+// finds no unit, it records an error for the given place in the workbook, and returns "".
 func (p *plan) findUnit(at place, m *member, title string) string {
 	title = titleOf(title).VI
 	var alike []string
@@ -388,13 +451,14 @@ func (p *plan) findUnit(at place, m *member, title string) string {
 		return alike[0]
 	}
 
-	if titles != nil || !m.isNew { // a new department without units has a fault of its own
+	if titles != nil || !m.isNew { // if a new department has no units at all, that has already been reported
 		p.diagnostics.add(at, "that district has no unit «%s»; write one of these: %v", title, i18n.Join(titles, "; "))
 	}
 	return ""
 }
 
-// unitInFile returns a unit of the district's file. A standard unit is added when it is first needed.
+// unitInFile returns the unit with the given id in the district's configuration file, for the caller to modify. It
+// first adds the unit if the file lacks it, as happens for a unit that a ward inherits from its province.
 func (m *member) unitInFile(id string) *organisation.Unit {
 	if m.file.Unit(id) == nil {
 		m.file.Units = append(m.file.Units, organisation.Unit{ID: id})

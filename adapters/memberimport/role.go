@@ -9,17 +9,19 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// deskRole is the role that receives applications.
+// deskRole is the role of the front desk, the unit that receives applications.
 const deskRole = "one_stop"
 
-// usualRoles are the roles that any district may give, whichever procedures it runs.
+// usualRoles lists the roles that officers may have in any district, whichever procedures the district runs.
 var usualRoles = []string{deskRole, "officer", "head", "signer", "clerk", "administrator", "auditor", "list_reader"}
 
-// appointments are the roles of the shipped complaint and denunciation. No rank implies them, because they admit their
-// holders to confidential cases.
+// appointments lists the roles of the bundled procedures for complaints and denunciations. These roles give access to
+// confidential cases, so they must be granted explicitly, and do not follow from an officer's rank.
 var appointments = []string{"reception", "inspector", "decider"}
 
-// offeredRoles returns the titles of the usual roles, and of the appointments that a standard binds.
+// offeredRoles returns the titles of the roles to suggest for the workbook's Roles column. These are the roles that
+// every district has, plus any roles for handling complaints that the province has set up in its wards. The standard
+// parameter is the configuration that the province prescribes for its wards.
 func offeredRoles(standard *organisation.Wards) (titles []i18n.Text) {
 	for _, role := range usualRoles {
 		titles = append(titles, procedure.Keyword(role))
@@ -32,9 +34,10 @@ func offeredRoles(standard *organisation.Wards) (titles []i18n.Text) {
 	return titles
 }
 
-// rolesByTitle has the usual roles and the appointments by their folded titles, in either language.
+// rolesByTitle maps a role's English or Vietnamese title to its name, so that a workbook can list roles by title. The
+// keys are normalised with i18n.Fold.
 var rolesByTitle = func() map[string]string {
-	// The shipped procedures and the worksheet of an import have these other words for them.
+	// Start with some other titles by which these roles are known.
 	roles := map[string]string{
 		"motcua": deskRole, "chuyenvien": "officer",
 		"nguoiky": "signer", "lanhdaouybannhandan": "signer", "leaderofthepeoplescommittee": "signer",
@@ -48,11 +51,14 @@ var rolesByTitle = func() map[string]string {
 	return roles
 }()
 
-// roles returns the distinct names of the roles that a staff row lists by title or by name, in order.
+// roles returns the role names in the Roles cell of a staff row, sorted and without duplicates. The cell may give each
+// role by its name, such as "signer", or by its English or Vietnamese title, such as "Signatory". Commas or semicolons
+// separate the roles.
 func (r row) roles() (names []string) {
 	for item := range strings.SplitSeq(strings.ReplaceAll(r.cell(rolesColumn), ";", ","), ",") {
 		role, isTitle := rolesByTitle[i18n.Fold(item)]
-		isName := strings.ContainsAny(item, "_@") // a province's own role, such as van_thu, may fold like a title
+		// "_" or "@" marks a role's name, which could match a title once punctuation is ignored
+		isName := strings.ContainsAny(item, "_@")
 		if isTitle && !isName {
 			names = append(names, role)
 		} else {

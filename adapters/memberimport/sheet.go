@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// The headings of the columns.
+// The headings of the workbook's columns, in Vietnamese and English.
 //
 //i18n:keep vocabulary
 var (
@@ -28,12 +28,14 @@ var (
 	rolesColumn   = i18n.Text{VI: "Vai trò", EN: "Roles"}
 	emailColumn   = i18n.Verbatim("Email")
 
-	// Applicants see these cells, so a column that an office merely calls «Telephone» is not taken for one of them.
+	// These two headings are deliberately specific. Applicants see the values, so a column that an office has added
+	// under the heading "Telephone" must not be imported by accident.
 	addressColumn = i18n.Text{VI: "Địa chỉ nơi tiếp nhận", EN: "Desk address"}
 	phoneColumn   = i18n.Text{VI: "Điện thoại nơi tiếp nhận", EN: "Desk telephone"}
 )
 
-// The columns that each sheet must have, and all that have a fixed heading.
+// districtColumns and staffColumns are the required columns of the workbook's two sheets. knownColumns also includes
+// the optional columns.
 var (
 	districtColumns = []i18n.Text{codeColumn, titleColumn}
 	staffColumns    = []i18n.Text{codeColumn, loginColumn, nameColumn, unitColumn, rolesColumn}
@@ -42,36 +44,38 @@ var (
 	})
 )
 
-// An upload has one budget for all its files and sheets, because its size in bytes says little: it is compressed, and
-// a merged cell repeats its text in each of its rows. The budget suffices for 200 districts with 40,000 officers.
+// Limits on the size of one upload, counted in cells across all its files and sheets. File size alone is a poor limit,
+// because workbooks are compressed, and the text of a merged cell is copied into each of its rows. maxCells is enough
+// for 200 districts with 40,000 officers.
 const (
 	maxCells = 500_000
-	// bytesPerCell is how much text counts as one more cell.
+	// bytesPerCell is the amount of text that counts as one extra cell.
 	bytesPerCell = 16
-	// districtCells is what a district counts as besides its row, because it becomes a whole file.
+	// districtCells is the extra cost of each district row, because the row expands into a whole configuration file.
 	districtCells = 100
 )
 
-// maxCellBytes is far above the length of any title or name.
+// maxCellBytes is the maximum length of a cell's text. It is far above the length of any real title or name.
 const maxCellBytes = 2000
 
-// book has the rows of all sheets.
+// book holds the district rows and staff rows that were read from all uploaded files, and the errors found in them.
 type book struct {
 	districts, staff []row
 	diagnostics      Remarks
-	spent            int // of maxCells
-	// isIncomplete says that a whole sheet could not be read, so that the rows of the others cannot be judged.
+	spent            int // size read so far, in cells; limited by maxCells
+	// isIncomplete is true if a whole file or sheet could not be read. The remaining rows then cannot be validated,
+	// because they may refer to missing rows.
 	isIncomplete bool
 }
 
-// row is a line below the headings. It has a cell for each of them.
+// row is one data row of an uploaded sheet. headings[i] is the heading of the column that contains cells[i].
 type row struct {
 	place
 	headings []i18n.Text
 	cells    []string
 }
 
-// cell returns the text in a column, or "" if the sheet has no such column.
+// cell returns the row's text in the column with the given heading, or "" if the sheet has no such column.
 func (r row) cell(column i18n.Text) string {
 	if i := slices.Index(r.headings, column); i >= 0 {
 		return r.cells[i]
@@ -79,21 +83,23 @@ func (r row) cell(column i18n.Text) string {
 	return ""
 }
 
-// names returns the distinct names that a cell lists, in lower case.
+// names splits the row's cell in the given column at commas, semicolons and spaces. It returns the parts in lower case,
+// sorted and without duplicates.
 func (r row) names(column i18n.Text) []string {
 	names := strings.Fields(strings.NewReplacer(",", " ", ";", " ").Replace(strings.ToLower(r.cell(column))))
 	slices.Sort(names)
 	return slices.Compact(names)
 }
 
-// readBook reads workbooks and CSV files. The headings tell the sheets apart, so their names and order do not matter.
+// readBook reads the district rows and staff rows from uploaded workbooks or CSV files. Sheets are recognised by their
+// column headings, so their names and order do not matter. Errors are collected in the result's diagnostics.
 func readBook(files []source.File) *book {
 	all := &book{}
 	for _, file := range files {
 		name := shorten(file.Name, maxQuoted)
 		err := all.readFile(name, file.Text)
 		if errors.Is(err, officefile.ErrLarge) {
-			refused := &book{} // without the faults so far, which could crowd this one out
+			refused := &book{} // drop earlier errors, which could crowd this error out
 			refused.reject(place{sheet: name}, "the workbook is too large; delete the sheets and columns that are not needed, or load fewer districts at a time")
 			return refused
 		}
@@ -104,7 +110,8 @@ func readBook(files []source.File) *book {
 	return all
 }
 
-// readFile adds the rows of all sheets of a file.
+// readFile parses one uploaded workbook or CSV file, and adds the rows of all its sheets to b. It returns an error if
+// the file is unreadable or too large. Problems with headings or rows are recorded in b.diagnostics instead.
 func (b *book) readFile(name string, text []byte) error {
 	content, err := officefile.List{HasHeadings: hasHeadings}.Read(text)
 	if err != nil {
@@ -124,7 +131,9 @@ func (b *book) readFile(name string, text []byte) error {
 	return nil
 }
 
-// spend counts a row towards the budget. A short row is padded to its headings, and so counts as that wide.
+// spend counts one row towards the size limit of an upload, and returns officefile.ErrLarge once the total exceeds
+// maxCells. The headings parameter is the number of columns in the sheet. A row counts as at least that many cells,
+// because short rows are later padded.
 func (b *book) spend(cells []string, headings int) error {
 	size := 0
 	for _, cell := range cells {
@@ -138,12 +147,14 @@ func (b *book) spend(cells []string, headings int) error {
 	return nil
 }
 
-// reject notes why a file or a sheet cannot be read.
+// reject records an error that makes a whole file or sheet unusable, such as a missing column. It also marks the book
+// as incomplete, which stops the import before the rows are matched to districts.
 func (b *book) reject(at place, msg i18n.Msg, args ...any) {
 	b.diagnostics.add(at, msg, args...)
 	b.isIncomplete = true
 }
 
+// hasHeadings reports whether any sheet in content has a row of column headings that the import recognises.
 func hasHeadings(content *officefile.Book) bool {
 	isHeading := func(line officefile.Row) bool { return headingsOf(line.Cells) != nil }
 	return slices.ContainsFunc(content.Sheets, func(s officefile.Sheet) bool {
@@ -151,7 +162,8 @@ func hasHeadings(content *officefile.Book) bool {
 	})
 }
 
-// columnsByHeading has the known columns by their folded headings, in either language or in both.
+// columnsByHeading maps each accepted spelling of a heading to its column. A heading may be in Vietnamese, in English,
+// or in both languages. The keys are normalised with i18n.Fold.
 var columnsByHeading = func() map[string]i18n.Text {
 	columns := map[string]i18n.Text{"hoten": nameColumn}
 	for _, column := range knownColumns {
@@ -162,7 +174,9 @@ var columnsByHeading = func() map[string]i18n.Text {
 	return columns
 }()
 
-// headingsOf returns the heading of each column, or nil if fewer than two cells are known headings.
+// headingsOf tries to parse a spreadsheet row as a row of column headings. It returns one heading for each cell, with
+// known headings converted to their standard form. It returns nil if the row has fewer than two known headings, or a
+// cell that is too long.
 func headingsOf(cells []string) (headings []i18n.Text) {
 	if slices.ContainsFunc(cells, isTooLong) {
 		return nil
@@ -187,7 +201,9 @@ func isTooLong(cell string) bool { return len(cell) > maxCellBytes }
 
 func clean(cell string) string { return officefile.Clean(strings.ToValidUTF8(cell, "")) }
 
-// readSheet adds the rows of a sheet. It skips whatever stands above the headings, such as a title or instructions.
+// readSheet adds the data rows of one uploaded sheet to b, and records invalid rows in b.diagnostics. It skips
+// everything above the row of column headings, such as a title or instructions. The name parameter identifies the sheet
+// in error messages. It returns an error only if the upload is too large.
 func (b *book) readSheet(name string, sheet officefile.Sheet) error {
 	var headings []i18n.Text
 	for _, line := range sheet.Rows {
@@ -210,6 +226,7 @@ func (b *book) readSheet(name string, sheet officefile.Sheet) error {
 	return nil
 }
 
+// isOfStaff reports whether a sheet with these column headings lists staff rather than districts.
 func isOfStaff(headings []i18n.Text) bool {
 	return slices.Contains(headings, loginColumn) || slices.Contains(headings, rolesColumn)
 }
@@ -221,6 +238,7 @@ func requiredColumns(headings []i18n.Text) []i18n.Text {
 	return districtColumns
 }
 
+// checkHeadings records an error in b for each required column that a sheet lacks, and for each duplicate column.
 func (b *book) checkHeadings(at place, headings []i18n.Text) {
 	for _, column := range requiredColumns(headings) {
 		if !slices.Contains(headings, column) {
@@ -234,11 +252,15 @@ func (b *book) checkHeadings(at place, headings []i18n.Text) {
 	}
 }
 
-// columnNumbers matches the row «(1) (2) (3)», which official tables have below their headings.
+// columnNumbers matches a row such as "(1) (2) (3)". Official tables often number their columns in this way below the
+// headings.
 var columnNumbers = regexp.MustCompile(`^\(?1\)? \(?2\)?( \(?\d+\)?)*$`)
 
-// addRow cleans and adds a row, unless it says nothing. A faulty row is added too, so that the rows which refer to it
-// get no faults of their own.
+// addRow normalises and validates one data row, and appends it to b.districts or b.staff. It skips blank rows, and rows
+// such as "(1) (2) (3)", with which official tables number their columns.
+//
+// Errors are recorded in b.diagnostics. An invalid row is still added if it has a district code, so that other rows
+// with that code do not cause further errors.
 func (b *book) addRow(r row, isHidden bool) {
 	cells := make([]string, max(len(r.cells), len(r.headings)))
 	for i, cell := range r.cells {
@@ -251,7 +273,7 @@ func (b *book) addRow(r row, isHidden bool) {
 		return
 	}
 
-	if isHidden { // loading it could give a post to somebody unseen, and skipping it could lose a ward
+	if isHidden { // loading it could grant access unnoticed, and skipping it could lose a district
 		b.diagnostics.add(r.place, "the row is hidden or filtered out; unhide it, or delete it")
 	}
 	if extra := clean(strings.Join(cells[len(r.headings):], " ")); extra != "" {
@@ -273,12 +295,14 @@ func (b *book) addRow(r row, isHidden bool) {
 	}
 }
 
-// WriteBlank writes an empty workbook, which offers the units and roles of a province's standard. Its cells have the
-// format of text, so a code keeps its leading zeros.
+// WriteBlank writes an empty workbook for an administrator to fill in and pass to [Loader.Load]. The standard parameter
+// is the configuration that the province prescribes for its wards. It supplies the drop-down lists of units and roles.
+// The cells are formatted as text, so that codes keep their leading zeros.
 func WriteBlank(out io.Writer, standard *organisation.Wards, lang i18n.Lang) error {
 	var unitTitles []string
 	for _, unit := range standard.Units {
-		// A choice cannot have these characters, and a unit is found without them.
+		// Remove commas and quotes, which a drop-down list cannot contain. findUnit still matches the title without
+		// them.
 		unitTitles = append(unitTitles, strings.NewReplacer(",", "", `"`, "").Replace(unit.Title.In(lang)))
 	}
 	var roleTitles []string

@@ -12,9 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// addAllStaff gives the staff rows to the districts that have no staff.
+// addAllStaff adds the officers in the workbook's staff rows to their districts' configuration files. It adds officers
+// only to districts that have no staff yet, so that an old workbook cannot bring back officers who have left. Errors,
+// such as a login that is already in use, are recorded in p.diagnostics.
 func (p *plan) addAllStaff() {
-	// Officers sign in without naming their district, so a login must be free in all of them.
+	// A login must be unique across all districts, because officers sign in without naming their district.
 	isTaken := map[string]bool{}
 	for _, roster := range p.existing {
 		for _, id := range roster.Organisation.People() {
@@ -22,7 +24,7 @@ func (p *plan) addAllStaff() {
 		}
 	}
 
-	firstRows := map[string]row{} // by login, in lower case
+	firstRows := map[string]row{} // the first row of each login, keyed in lower case
 	for _, m := range p.members {
 		if len(m.file.People()) > 0 {
 			p.keepStaff(m)
@@ -38,7 +40,7 @@ func (p *plan) addAllStaff() {
 			login := r.cell(loginColumn)
 			key := strings.ToLower(login)
 			switch first, isRepeated := firstRows[key]; {
-			case login == "": // it has been reported
+			case login == "": // addRow has already reported the empty cell
 			case isTaken[key]:
 				p.diagnostics.add(r.place, "the login «%s» is in use in another district; choose another", login)
 			case !isRepeated:
@@ -55,17 +57,22 @@ func (r row) person() organisation.Person {
 	return organisation.Person{Name: r.cell(nameColumn), Login: r.cell(loginColumn), Email: r.cell(emailColumn)}
 }
 
-// isSamePerson reports whether a later row gives another post to the person of the first. It may omit the address.
+// isSamePerson reports whether two staff rows describe the same officer, who may work in several units. The district,
+// login, name and e-mail address must match, but the later row may leave the e-mail address empty.
 func isSamePerson(first, later row) bool {
 	person := later.person()
 	person.Email = cmp.Or(person.Email, first.cell(emailColumn))
 	return person == first.person() && codeKey(first.cell(codeColumn)) == codeKey(later.cell(codeColumn))
 }
 
-// addPost lists the officer of a row in their unit. The first one becomes its head.
+// addPost adds the officer from one staff row to the district's configuration file, in the unit that the row names. The
+// first officer added to a unit becomes its head. Errors are recorded in p.diagnostics.
+//
+// If the district is a department of the province, addPost creates a missing unit. In a ward, the unit must already
+// exist, because the province prescribes the units of its wards.
 func (p *plan) addPost(m *member, r row) {
 	title := r.cell(unitColumn)
-	if title == "" { // it has been reported
+	if title == "" { // addRow has already reported the empty cell
 		return
 	}
 	if m.isDepartment {
@@ -91,8 +98,11 @@ func (p *plan) addPost(m *member, r row) {
 	unit.Officers = append(unit.Officers, organisation.Officer{ID: login, Roles: r.roles(), Person: person})
 }
 
-// checkRoles reports the roles of new staff that are neither usual nor bound, and so are probably misspelt. The engine
-// accepts any role in a member.
+// checkRoles records an error for each of a district's imported staff rows that has an unknown role. This check catches
+// typing mistakes, which the engine itself would accept.
+//
+// A role is known if every district has it, or if the province or this district assigns it to a unit. In a role such as
+// "head@tax", only the rank before the "@" is checked.
 func (p *plan) checkRoles(m *member) {
 	known := slices.Clone(usualRoles)
 	for _, binding := range slices.Concat(p.province.Wards.Roles, m.file.Roles) {
@@ -103,7 +113,7 @@ func (p *plan) checkRoles(m *member) {
 		return !slices.Contains(known, rank)
 	}
 
-	// In the order of the rows, so that the same faults are listed each time if there are too many.
+	// Check the rows in order, so that the same errors are listed each time if there are too many to show.
 	byPlace := func(a, b row) int { return a.compare(b.place) }
 	for _, r := range slices.SortedFunc(maps.Values(m.posts), byPlace) {
 		if slices.ContainsFunc(r.roles(), isUnknown) {
@@ -113,7 +123,9 @@ func (p *plan) checkRoles(m *member) {
 	}
 }
 
-// addUnit gives a department the unit that a cell names, unless it has it.
+// addUnit adds a unit to a department of the province, unless the department already has a unit with that title. A
+// department gets its units from the workbook's staff rows. The cell parameter holds the unit's title, from which a
+// unique id is derived.
 func (m *member) addUnit(cell string) {
 	title := titleOf(cell)
 	hasTitle := func(u organisation.StandardUnit) bool { return strings.EqualFold(u.Title.VI, title.VI) }
@@ -130,7 +142,11 @@ func (m *member) addUnit(cell string) {
 	m.file.Units = append(m.file.Units, unit)
 }
 
-// keepStaff leaves a district its staff, and notes the rows that differ from them.
+// keepStaff handles the workbook's staff rows for a district that already has staff. It adds and removes no officers,
+// so that an old workbook cannot undo later changes. Instead, it writes a note for each row that does not match an
+// existing officer.
+//
+// It also completes an earlier import that was interrupted, by filling in the officers' missing names.
 func (p *plan) keepStaff(m *member) {
 	people := m.file.People()
 	listed := map[string]organisation.Person{}
@@ -143,7 +159,8 @@ func (p *plan) keepStaff(m *member) {
 		listed[login] = cmp.Or(listed[login], r.person())
 	}
 
-	// Names are stored after the register. A load that was killed in between has left exactly these posts, and no name.
+	// An import saves the officers first, and their names in a separate step. If it was killed in between, the district
+	// has exactly the workbook's officers, but no names.
 	if len(p.existing[m.id].People) == 0 && len(listed) == len(people) {
 		for login, person := range listed {
 			m.file.SetPerson(login, person)
@@ -151,7 +168,8 @@ func (p *plan) keepStaff(m *member) {
 	}
 }
 
-// hasPost reports whether the officer of a row has exactly its roles in some unit.
+// hasPost reports whether the officer from a staff row already works in the district, with exactly the roles that the
+// row lists. The officer may be in any unit.
 func (m *member) hasPost(r row) bool {
 	isSame := func(o organisation.Officer) bool {
 		return o.ID == r.cell(loginColumn) && slices.Equal(slices.Sorted(slices.Values(o.Roles)), r.roles())
@@ -161,7 +179,9 @@ func (m *member) hasPost(r row) bool {
 	})
 }
 
-// placeOf returns the row that a path in the district's file comes from.
+// placeOf returns the workbook row that produced a value in the district's generated configuration file, so that an
+// error can be reported at that row. The path parameter locates the value, as in "units.desk.officers.alice". A path
+// about an officer or a unit's head gives that person's staff row. Any other path gives the district's row.
 func (m *member) placeOf(path string) place {
 	if unit, isHead := strings.CutSuffix(path, ".head"); isHead {
 		if headed := m.file.Unit(strings.TrimPrefix(unit, "units.")); headed != nil {
@@ -169,7 +189,7 @@ func (m *member) placeOf(path string) place {
 		}
 	}
 
-	// A login may have dots too, so the longest match counts.
+	// Try the longest prefix of the path first, because a login may itself contain dots.
 	for end := len(path); end > 0; end = strings.LastIndexByte(path[:end], '.') {
 		if post, ok := m.posts[path[:end]]; ok {
 			return post.place

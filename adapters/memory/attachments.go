@@ -15,8 +15,8 @@ import (
 
 var _ store.Attachments = (*Attachments)(nil)
 
-// Attachments keeps uploaded files in memory, for tests and sample cities. The zero value is empty and ready to
-// use.
+// Attachments is a [store.Attachments] that keeps uploaded files in memory, for tests and demonstrations. The zero
+// value is empty and ready to use.
 type Attachments struct {
 	mu  sync.Mutex
 	all map[string]*attachment
@@ -28,7 +28,8 @@ type attachment struct {
 	attached bool
 }
 
-// Put implements [store.Attachments].
+// Put implements [store.Attachments]. It calls write to obtain a file's content and name, and stores the file. If write
+// fails, nothing is stored.
 func (a *Attachments) Put(_ context.Context, write func(io.Writer) (string, error)) error {
 	var content bytes.Buffer
 	name, err := write(&content)
@@ -48,7 +49,7 @@ func (a *Attachments) Put(_ context.Context, write func(io.Writer) (string, erro
 	return nil
 }
 
-// Open implements [store.Attachments].
+// Open implements [store.Attachments]. It opens the named file for reading, or returns store.ErrNotFound.
 func (a *Attachments) Open(_ context.Context, name string) (found *store.Attachment, err error) {
 	err = a.with(name, func(file *attachment) {
 		found = &store.Attachment{
@@ -61,17 +62,19 @@ func (a *Attachments) Open(_ context.Context, name string) (found *store.Attachm
 	return found, err
 }
 
-// nopCloser is a reader whose Close does nothing.
+// nopCloser adds a Close method that does nothing to a bytes.Reader. Unlike io.NopCloser, it keeps the Seek method.
 type nopCloser struct{ *bytes.Reader }
 
 func (nopCloser) Close() error { return nil }
 
-// Attach implements [store.Attachments].
+// Attach implements [store.Attachments]. It records that a case refers to the named file, so that the file is not
+// cleaned up as unused.
 func (a *Attachments) Attach(_ context.Context, name string) error {
 	return a.with(name, func(file *attachment) { file.attached = true })
 }
 
-// with calls do with the named file under the lock, or returns ErrNotFound.
+// with looks up the named file, and passes it to the callback while holding a.mu. It returns store.ErrInvalid if the
+// name is malformed, and store.ErrNotFound if there is no such file.
 func (a *Attachments) with(name string, do func(*attachment)) error {
 	if err := store.CheckAttachmentName(name); err != nil {
 		return err
@@ -87,7 +90,7 @@ func (a *Attachments) with(name string, do func(*attachment)) error {
 	return nil
 }
 
-// Remove implements [store.Attachments].
+// Remove implements [store.Attachments]. It deletes the named file if it exists.
 func (a *Attachments) Remove(_ context.Context, name string) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -95,7 +98,8 @@ func (a *Attachments) Remove(_ context.Context, name string) error {
 	return nil
 }
 
-// Unattached implements [store.Attachments].
+// Unattached implements [store.Attachments]. It returns the sorted names of the files that were stored before the given
+// time, and have not been attached to a case.
 func (a *Attachments) Unattached(_ context.Context, before time.Time) (names []string, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

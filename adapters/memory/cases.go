@@ -16,7 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Rows implements [store.Cases].
+// Rows implements [store.Cases]. It returns one case row for each key, in the same order. The row is zero if there is
+// no such case.
 func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	return read(ctx, s, func() ([]store.Row, error) {
 		rows := make([]store.Row, len(keys))
@@ -29,7 +30,7 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 	})
 }
 
-// List implements [store.Cases].
+// List implements [store.Cases]. It returns one page of a district's case rows, in order of case id.
 func (s *Store) List(ctx context.Context, query store.Query) ([]store.Row, error) {
 	if err := store.CheckLimit(query.Limit); err != nil {
 		return nil, err
@@ -46,7 +47,7 @@ func (s *Store) List(ctx context.Context, query store.Query) ([]store.Row, error
 	})
 }
 
-// caseIDs returns the ids of the cases that pass a filter, in ascending order.
+// caseIDs returns the ids of the district's cases for which filter returns true, in ascending order.
 func (d *district) caseIDs(filter func(*store.Row) bool) (ids []uuid.UUID) {
 	for id, c := range d.cases {
 		if filter(&c.row) {
@@ -57,14 +58,16 @@ func (d *district) caseIDs(filter func(*store.Row) bool) (ids []uuid.UUID) {
 	return ids
 }
 
-// Followers implements [store.Cases].
+// Followers implements [store.Cases]. It returns the ids of the cases in the named district that correct, repeat or
+// appeal the given case.
 func (s *Store) Followers(ctx context.Context, name string, id uuid.UUID) ([]uuid.UUID, error) {
 	return readDistrict(ctx, s, name, func(d *district) ([]uuid.UUID, error) {
 		return d.caseIDs(func(r *store.Row) bool { return id != uuid.Nil && r.Follows == id }), nil
 	})
 }
 
-// CaseByNumber implements [store.Cases].
+// CaseByNumber implements [store.Cases]. It returns the id of the case with the given public case number in the named
+// district, or store.ErrNotFound.
 func (s *Store) CaseByNumber(ctx context.Context, name string, number store.Number) (uuid.UUID, error) {
 	return readDistrict(ctx, s, name, func(d *district) (uuid.UUID, error) {
 		id, found := d.caseByNumber(number)
@@ -75,7 +78,8 @@ func (s *Store) CaseByNumber(ctx context.Context, name string, number store.Numb
 	})
 }
 
-// caseByNumber returns the case to which the store assigned a number, and whether there is one.
+// caseByNumber returns the id of the case to which the store assigned the given public case number. It returns false if
+// there is no such case.
 func (d *district) caseByNumber(number store.Number) (uuid.UUID, bool) {
 	cases := d.numbers[number.Series]
 	if number.Count < 1 || number.Count > int64(len(cases)) {
@@ -84,7 +88,8 @@ func (d *district) caseByNumber(number store.Number) (uuid.UUID, bool) {
 	return cases[number.Count-1], true
 }
 
-// CasesByNumberEnd implements [store.Cases].
+// CasesByNumberEnd implements [store.Cases]. It finds cases in the named district by the last part of their public case
+// number, such as "1201-0001". It returns at most limit ids.
 func (s *Store) CasesByNumberEnd(ctx context.Context, name string, end store.Number, limit int) ([]uuid.UUID, error) {
 	return readDistrict(ctx, s, name, func(d *district) (ids []uuid.UUID, _ error) {
 		allSeries := slices.Sorted(maps.Keys(d.numbers))
@@ -100,7 +105,8 @@ func (s *Store) CasesByNumberEnd(ctx context.Context, name string, end store.Num
 	})
 }
 
-// Journal implements [store.Cases].
+// Journal implements [store.Cases]. It yields a case's entries in order. The after parameter is the sequence number of
+// the last entry to skip, or 0 for the whole journal.
 func (s *Store) Journal(ctx context.Context, name string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
 	return s.stream(ctx, name, after, func(d *district) []*store.Record {
 		if c := d.cases[id]; c != nil {
@@ -110,7 +116,8 @@ func (s *Store) Journal(ctx context.Context, name string, id uuid.UUID, after in
 	})
 }
 
-// Load implements [store.Cases].
+// Load implements [store.Cases]. It returns the row and a copy of the whole journal for each key, in the same order.
+// The result is zero for an unknown case.
 func (s *Store) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
 	return read(ctx, s, func() ([]store.Loaded, error) {
 		all := make([]store.Loaded, len(keys))
@@ -130,7 +137,8 @@ func (s *Store) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, err
 	})
 }
 
-// Dependents implements [store.Cases].
+// Dependents implements [store.Cases]. It returns the data that is stored alongside each case's journal, such as the
+// case's personal values and its summary for lists. An audit checks this data against the journal.
 func (s *Store) Dependents(ctx context.Context, name string, ids []uuid.UUID) ([]store.Dependents, error) {
 	return readDistrict(ctx, s, name, func(d *district) ([]store.Dependents, error) {
 		all := make([]store.Dependents, len(ids))
@@ -145,13 +153,15 @@ func (s *Store) Dependents(ctx context.Context, name string, ids []uuid.UUID) ([
 	})
 }
 
-// Log implements [store.Cases].
+// Log implements [store.Cases]. It yields the entries of all the named district's cases in commit order, starting at
+// position after+1.
 func (s *Store) Log(ctx context.Context, name string, after int64) iter.Seq2[store.Record, error] {
 	return s.stream(ctx, name, after, func(d *district) []*store.Record { return d.log })
 }
 
-// stream yields copies of the entries of an append-only list, skipping the first after of them.
-// It takes the lock for each entry, so that the caller may write between two.
+// stream returns an iterator over copies of journal entries in the named district. The list function selects an
+// append-only slice of entries, such as one case's journal. The after parameter is the number of entries to skip. The
+// store's lock is released before each entry is yielded, so the caller may write to the store while iterating.
 func (s *Store) stream(
 	ctx context.Context, name string, after int64, list func(*district) []*store.Record,
 ) iter.Seq2[store.Record, error] {
@@ -178,7 +188,8 @@ func (s *Store) stream(
 	}
 }
 
-// Command implements [store.Cases].
+// Command implements [store.Cases]. It returns the journal entry that was created by the command with the given id, or
+// store.ErrNotFound.
 func (s *Store) Command(ctx context.Context, name string, command uuid.UUID) (store.Record, error) {
 	return readDistrict(ctx, s, name, func(d *district) (store.Record, error) {
 		if entry := d.commands[command]; entry != nil {
@@ -188,7 +199,8 @@ func (s *Store) Command(ctx context.Context, name string, command uuid.UUID) (st
 	})
 }
 
-// Due implements [store.Timers].
+// Due implements [store.Timers]. It returns one page of the named district's cases that have a timer due at or before
+// now. The after parameter is the zero key for the first page, and otherwise the key returned by the previous call.
 func (s *Store) Due(
 	ctx context.Context, name string, after store.PageKey, now time.Time, limit int,
 ) (due []store.Row, next store.PageKey, more bool, err error) {
@@ -211,9 +223,11 @@ func (s *Store) Due(
 	return due, next, more, err
 }
 
-// sweepKeys returns the keys after the given one of all cases with a wake time, in no order.
+// sweepKeys helps [Store.Due] to page through the cases that have a pending timer. It returns an unsorted key for each
+// such case, which holds the case's id and the time at which to check its timers. The after parameter is the last key
+// of the previous page, or zero for the first page; only later keys are returned.
 func (d *district) sweepKeys(after store.PageKey) (keys []store.PageKey) {
-	isFirstPage := after.At.IsZero() // Compare would sort this key last
+	isFirstPage := after.At.IsZero() // handled separately, because Compare sorts the zero time last
 	for id, stored := range d.cases {
 		key := store.PageKey{At: stored.sweepBound(), Case: id}
 		if key.At.IsZero() {
@@ -226,8 +240,9 @@ func (d *district) sweepKeys(after store.PageKey) (keys []store.PageKey) {
 	return keys
 }
 
-// sweepBound returns the wake time of a case, or the instant of its last entry if that is later. It returns zero for a
-// case without a wake time.
+// sweepBound returns the time at which to check the case's timers, or the zero time if no timer is pending. As
+// [store.Timers] specifies, this is the later of two times: when the next timer fires (Wake), and when the case's last
+// entry was recorded (At).
 func (c *storedCase) sweepBound() time.Time {
 	if c.row.Wake.IsZero() {
 		return time.Time{}
@@ -237,10 +252,11 @@ func (c *storedCase) sweepBound() time.Time {
 
 func compareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
 
-// matches reports whether a value passes a filter. The empty filter passes everything.
+// matches reports whether value equals filter. An empty filter matches every value.
 func matches(filter, value string) bool { return filter == "" || filter == value }
 
-// hasStatus reports whether a case with this outcome passes a filter by status.
+// hasStatus reports whether a case passes a filter for open or ended cases. The outcome parameter says how the case
+// ended, and is "" while the case is open.
 func hasStatus(status store.Status, outcome string) bool {
 	if status == store.AnyStatus {
 		return true
@@ -251,7 +267,7 @@ func hasStatus(status store.Status, outcome string) bool {
 
 func truncate[T any](s []T, limit int) []T { return s[:min(len(s), max(limit, 0))] }
 
-// copyRecord returns a record with bytes of its own, because the store and its callers must share none.
+// copyRecord returns a deep copy of r, so that the store never shares a byte slice with its callers.
 func copyRecord(r store.Record) store.Record {
 	r.Bytes = bytes.Clone(r.Bytes)
 	return r

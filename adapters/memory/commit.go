@@ -9,11 +9,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// MixesDistricts implements [store.Committer]. All districts share one lock, so none is slower than
-// another.
+// MixesDistricts implements [store.Committer]. It returns true, so the engine may combine several districts in one call
+// of Commit. All districts share one lock, so there is nothing to gain from separate calls.
 func (s *Store) MixesDistricts() bool { return true }
 
-// Commit implements [store.Committer].
+// Commit implements [store.Committer]. It checks and applies the changes in order while holding the store's lock, and
+// returns one outcome for each change.
 func (s *Store) Commit(ctx context.Context, changes []store.Change) (outcomes []store.Outcome, err error) {
 	err = s.write(ctx, func() error {
 		outcomes = make([]store.Outcome, len(changes))
@@ -25,8 +26,11 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) (outcomes []
 	return outcomes, err
 }
 
-// decide returns the outcome of one change and applies it if it wins. Replays are checked before
-// conflicts, because a replayed change expects an outdated seq.
+// decide commits one change to a case if possible, and returns the outcome. Nothing is written if the change is
+// invalid, repeats an earlier command, or is based on outdated state. The caller must hold the write lock.
+//
+// decide looks for a repeat before it looks for outdated state. The first attempt has already advanced the case, so a
+// retry would otherwise be reported as a conflict.
 func (s *Store) decide(change *store.Change) store.Outcome {
 	if err := change.Check(); err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}
@@ -41,7 +45,8 @@ func (s *Store) decide(change *store.Change) store.Outcome {
 	if first := d.replay(change); first != nil {
 		return store.Outcome{Kind: store.Replayed, First: copyRecord(*first)}
 	}
-	// Only background work has a fence. A change with fence 0 needs no lease.
+	// A change made by background work carries a fencing token (Fence), which identifies its engine's lease on the
+	// district. Reject the change if another engine has since taken the lease. All other changes have the token 0.
 	if lostLease := change.Fence != 0 && change.Fence != d.lease.fence; lostLease {
 		err := fmt.Errorf("district %q, fence %d: %w", name, change.Fence, store.ErrFenced)
 		return store.Outcome{Kind: store.Failed, Err: err}
@@ -53,7 +58,8 @@ func (s *Store) decide(change *store.Change) store.Outcome {
 	return s.apply(d, change)
 }
 
-// apply writes a change that has passed the checks of decide. An opening still fails if its series is full.
+// apply writes a change that [Store.decide] has validated, and returns store.Won, the outcome for success. It fails
+// only if the change opens a case and the case numbers have run out. The caller must hold the write lock.
 func (s *Store) apply(d *district, change *store.Change) store.Outcome {
 	number, err := d.assignNumber(change)
 	if err != nil {
@@ -70,10 +76,11 @@ func (s *Store) apply(d *district, change *store.Change) store.Outcome {
 	return won
 }
 
-// replay returns the entry that the change's command created earlier, or nil.
+// replay detects a retried command. It returns the journal entry that was committed earlier with the same command id as
+// c, or nil if there is no such entry.
 func (d *district) replay(c *store.Change) *store.Record { return d.commands[c.Command()] }
 
-// seq returns the seq of a case, or 0 if the case does not exist.
+// seq returns the sequence number of a case's last entry, or 0 if the case does not exist.
 func (d *district) seq(id uuid.UUID) int64 {
 	if stored := d.cases[id]; stored != nil {
 		return stored.row.Seq
@@ -81,17 +88,24 @@ func (d *district) seq(id uuid.UUID) int64 {
 	return 0
 }
 
-// isCurrent reports whether the case is unchanged since the decision.
+// isCurrent is the optimistic concurrency check for a commit. It reports whether the case's last entry still has the
+// sequence number and time that the engine saw when it built the change.
 func (d *district) isCurrent(change *store.Change) bool {
-	var row store.Row // an opening expects the zero row
+	var row store.Row // a change that opens a case expects the zero row
 	if stored := d.cases[change.Row.Case]; stored != nil {
 		row = stored.row
 	}
 	return row.Seq == change.Expect && row.At.Equal(change.Since)
 }
 
-// knewConfigLog reports whether the decision saw the district's epoch, and every register record made
-// before its last entry.
+// knewConfigLog reports whether the engine knew the district's current configuration when it built a change to a case.
+// If it did not, the commit is a conflict.
+//
+// The engine must have read every configuration record that is dated before the change's last journal entry. The
+// change's ConfigLog field is the number of records that the engine had read.
+//
+// The change must also have been built after the district's latest break, such as a restore from backup. Its Epoch
+// field is the time of the latest break that the engine knew of.
 func (d *district) knewConfigLog(change *store.Change) bool {
 	if !change.Epoch.Equal(d.epoch) {
 		return false
@@ -100,19 +114,24 @@ func (d *district) knewConfigLog(change *store.Change) bool {
 		return change.ConfigLog == size
 	}
 
-	// Records are in order of time, so only the first one that the decision missed needs a look.
+	// Records are in time order, so it is enough to check the first record that the engine had not read.
 	firstMissed := &d.configLog[change.ConfigLog]
 	return !firstMissed.At.Before(change.Row.At)
 }
 
-// assignNumber returns the number of the case, and counts it in its series if the change opens it.
+// assignNumber returns the public number of the case that is being committed, such as "H29.12-261201-0002". A number
+// consists of a prefix, called its series, and a count within that series.
+//
+// An existing case (change.Expect > 0) keeps its number. A new case that has a series but no count gets the next count,
+// and is added to d.numbers. assignNumber returns store.ErrFull if the series has no count left.
 func (d *district) assignNumber(change *store.Change) (store.Number, error) {
 	if change.Expect > 0 {
 		return d.cases[change.Row.Case].row.Number, nil
 	}
 
 	number := change.Row.Number
-	needsCount := number.Series != "" && number.Count == 0 // a child case brings its own
+	// a child case's number is derived from its parent's, and is already complete
+	needsCount := number.Series != "" && number.Count == 0
 	if !needsCount {
 		return number, nil
 	}
@@ -125,7 +144,9 @@ func (d *district) assignNumber(change *store.Change) (store.Number, error) {
 	return number, nil
 }
 
-// write appends the entries and replaces the row. It returns the position of the first entry.
+// write stores a validated change in the district. It appends the entries to the case's journal and to the district's
+// log, replaces the case's row, and stores the personal values. The number parameter is the case's public number. It
+// returns the position of the first new entry in the district's log.
 func (d *district) write(change *store.Change, number store.Number) int64 {
 	id := change.Row.Case
 	stored := d.cases[id]
@@ -144,7 +165,8 @@ func (d *district) write(change *store.Change, number store.Number) int64 {
 
 		stored.entries = append(stored.entries, &entry)
 		d.log = append(d.log, &entry)
-		// replay finds the entry by its command id. At most one entry of a change has one.
+		// Index the entry by its command id, so that a retry can be detected. At most one entry of a change has a
+		// command id.
 		if entry.Command != uuid.Nil {
 			d.commands[entry.Command] = &entry
 		}
@@ -159,7 +181,8 @@ func (d *district) write(change *store.Change, number store.Number) int64 {
 		}
 	}
 
-	// Changes of different cases may arrive out of the order of their times. Append refuses a record before d.last.
+	// Keep the latest time, because changes to different cases may be committed out of time order. Append rejects
+	// configuration records that are dated before d.last.
 	if change.Row.At.After(d.last) {
 		d.last = change.Row.At
 	}

@@ -11,7 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Append implements [store.Registers].
+// Append implements [store.ConfigLogs]. It atomically adds records to the named district's log of configuration
+// changes, and creates the district if necessary.
+//
+// The expect parameter is the number of records that the log should already have; any other number gives
+// store.ErrConflict. Append returns a *store.PastError if a new record is dated before an earlier record or journal
+// entry.
 func (s *Store) Append(ctx context.Context, name string, expect int64, records []store.ConfigLogRecord) error {
 	if err := store.CheckConfigLog(name, expect, records); err != nil {
 		return err
@@ -26,7 +31,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 			return fmt.Errorf("configuration log of %q is at %d, not %d: %w", name, size, expect, store.ErrConflict)
 		}
 
-		// Nothing can be rolled back here, so all records are checked before the first is added.
+		// Check all the records before adding any, because this store cannot roll back.
 		last := district.last
 		for _, record := range records {
 			// A record that is older than an earlier record or entry could change past decisions.
@@ -39,7 +44,8 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		for _, record := range records {
 			record.Bytes = bytes.Clone(record.Bytes)
 			district.configLog = append(district.configLog, record)
-			// From here on, a change that was decided in an earlier epoch is a conflict; see knewConfigLog.
+			// An epoch record marks a break such as a restore from backup. Remember its time, so that knewConfigLog can
+			// reject changes that were built before the break.
 			if record.Kind == store.EpochKind {
 				district.epoch = record.At
 			}
@@ -52,7 +58,8 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 	})
 }
 
-// ConfigLog implements [store.Registers].
+// ConfigLog implements [store.ConfigLogs]. It yields the named district's configuration changes in order. The after
+// parameter is the position of the last change to skip, or 0 for the whole log.
 func (s *Store) ConfigLog(ctx context.Context, name string, after int64) iter.Seq2[store.ConfigLogRecord, error] {
 	return func(yield func(store.ConfigLogRecord, error) bool) {
 		// Records never change, so the slice can be read after the lock is released.
@@ -74,7 +81,9 @@ func (s *Store) ConfigLog(ctx context.Context, name string, after int64) iter.Se
 	}
 }
 
-// PutDefinitions implements [store.Definitions].
+// PutDefinitions implements [store.Definitions]. It atomically stores the source files of published procedures, and
+// skips files that are already stored. It returns store.ErrConflict if a version of a procedure is already stored with
+// different rules.
 func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definition) error {
 	if err := store.CheckDefinitions(definitions); err != nil {
 		return err
@@ -87,7 +96,8 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 				return fmt.Errorf("procedure %q, version %s: %w", def.Procedure, def.Version, store.ErrConflict)
 			}
 
-			// Putting a definition again changes nothing. The same rules with other texts are another definition.
+			// Skip a definition that is already stored. The same rules with different wording count as a new
+			// definition.
 			isStored := slices.ContainsFunc(all, func(other store.Definition) bool {
 				return other.RulesHash == def.RulesHash && other.TextsHash == def.TextsHash
 			})
@@ -102,7 +112,8 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 	})
 }
 
-// ListDefinitions implements [store.Definitions].
+// ListDefinitions implements [store.Definitions]. It returns the published procedure files in the order in which they
+// were stored. The after parameter is the number of files to skip.
 func (s *Store) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
 	return read(ctx, s, func() (all []store.Definition, _ error) {
 		for _, d := range s.definitions[min(after, len(s.definitions)):] {
@@ -115,7 +126,8 @@ func (s *Store) ListDefinitions(ctx context.Context, after int) ([]store.Definit
 
 type itemKey struct{ kind, name string }
 
-// PutItems implements [store.Items].
+// PutItems implements [store.Items]. It atomically writes items to the district's key-value store. An item with an
+// empty Value deletes the stored item.
 func (s *Store) PutItems(ctx context.Context, district string, items []store.Item) error {
 	if err := store.CheckItems(district, items); err != nil {
 		return err
@@ -128,7 +140,7 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 
 		for _, item := range items {
 			key := itemKey{item.Kind, item.Name}
-			if len(item.Value) == 0 { // an empty value deletes the item
+			if len(item.Value) == 0 {
 				delete(s.items[district], key)
 			} else {
 				s.items[district][key] = bytes.Clone(item.Value)
@@ -138,7 +150,7 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 	})
 }
 
-// Item implements [store.Items].
+// Item implements [store.Items]. It returns one value from the key-value store, or store.ErrNotFound.
 func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	return read(ctx, s, func() ([]byte, error) {
 		if value, ok := s.items[district][itemKey{kind, name}]; ok {
@@ -148,7 +160,8 @@ func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, 
 	})
 }
 
-// Items implements [store.Items]. An empty kind or district matches all.
+// Items implements [store.Items]. It returns the key-value items of one kind in a district, sorted by district, kind
+// and name. An empty kind matches all kinds, and an empty district matches all districts.
 func (s *Store) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
 	return read(ctx, s, func() (all []store.Item, _ error) {
 		for name, items := range s.items {

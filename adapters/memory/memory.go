@@ -1,10 +1,11 @@
-// Package memory keeps cases in memory, for tests, trials and examples. It meets every guarantee of
-// a store except durability.
-//
-// It is not a cache, and says nothing about cost: a sweep looks at every case.
+// Package memory implements [store.Store] in memory. Tests, examples and simulations pass it to the engine in place of
+// a database. It meets every guarantee of a store except durability.
 //
 //	s := memory.New(memory.Config{})
 //	defer s.Close()
+//
+// The store is not a cache, and is not suitable for measuring performance. For example, it scans every case of a
+// district to find the timers that are due.
 //
 // Version 1 will keep [New] and [Config]. The rest of this package may change in any release.
 package memory
@@ -29,9 +30,9 @@ var _ store.Store = (*Store)(nil)
 
 // Config configures a Store.
 type Config struct {
-	// Virtual gives the store a virtual clock.
+	// Virtual gives the store a virtual clock, which lets a test control the time. See [store.Clock].
 	Virtual bool
-	// Now is the wall clock; nil means time.Now.
+	// Now returns the real time. If Now is nil, the store uses time.Now.
 	Now func() time.Time
 }
 
@@ -42,25 +43,26 @@ type Store struct {
 
 	mu          sync.RWMutex
 	closed      bool
-	clock       time.Time // the virtual clock
+	clock       time.Time // the current time, if virtual is set
 	districts   map[string]*district
-	definitions []store.Definition            // in the order they were put
-	items       map[string]map[itemKey][]byte // by district, which need not exist
+	definitions []store.Definition            // in the order in which they were stored
+	items       map[string]map[itemKey][]byte // by district name; items may be stored before their district exists
 }
 
+// district holds the data of one district (tenant). Store.mu guards all fields.
 type district struct {
-	epoch     time.Time // of the last register record of store.EpochKind
+	epoch     time.Time // when the district's history last had a break, such as a restore
 	cases     map[uuid.UUID]*storedCase
-	log       []*store.Record // position n is at index n-1
+	log       []*store.Record // entries of all cases in commit order; position n is at index n-1
 	commands  map[uuid.UUID]*store.Record
 	configLog []store.ConfigLogRecord
-	last      time.Time // latest instant of any entry or record
+	last      time.Time // latest time of any journal entry or configuration log record
 	cursors   map[string]int64
 	summaries map[uuid.UUID]store.Summary
-	revisions map[string]int64       // of the totals, by month
-	numbers   map[string][]uuid.UUID // cases by series
-	handles   map[string][]uuid.UUID // cases by handle, including handles erased since
-	index     []*searchValue         // sorted by compareSearchValues
+	revisions map[string]int64       // for each month, how often its report totals have changed
+	numbers   map[string][]uuid.UUID // for each series of case numbers, the case ids in order of numbering
+	handles   map[string][]uuid.UUID // case ids by a hash that identifies the applicant; may include erased hashes
+	index     []*searchValue         // searchable personal values, sorted by compareSearchValues
 	lease     lease
 	secret    []byte
 }
@@ -76,7 +78,7 @@ func newDistrict() *district {
 		handles:   map[string][]uuid.UUID{},
 		secret:    make([]byte, 32),
 	}
-	_, _ = rand.Read(d.secret) // never fails
+	_, _ = rand.Read(d.secret) // rand.Read never fails
 	return d
 }
 
@@ -105,7 +107,7 @@ func New(config Config) *Store {
 	}
 }
 
-// Close discards all data.
+// Close discards all data. Later reads and writes fail with [store.ErrUnavailable].
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -117,7 +119,7 @@ func (s *Store) Close() error {
 	return nil
 }
 
-// checkUsable fails if ctx has ended or the store is closed. The caller holds the lock.
+// checkUsable returns an ErrUnavailable if ctx has ended or the store is closed. The caller must hold s.mu.
 func (s *Store) checkUsable(ctx context.Context) error {
 	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
@@ -128,7 +130,8 @@ func (s *Store) checkUsable(ctx context.Context) error {
 	return nil
 }
 
-// read calls f under the read lock.
+// read calls f while holding the store's read lock, and returns the results of f. It fails without calling f if ctx has
+// ended or the store is closed.
 func read[T any](ctx context.Context, s *Store, f func() (T, error)) (zero T, err error) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -138,19 +141,21 @@ func read[T any](ctx context.Context, s *Store, f func() (T, error)) (zero T, er
 	return f()
 }
 
-// emptyDistrict is what a read sees of an unknown district. It is never written to.
+// emptyDistrict stands in for an unknown district during reads, so that they find no data. It must never be modified.
 var emptyDistrict district
 
 func (s *Store) districtOrEmpty(name string) *district {
 	return cmp.Or(s.districts[name], &emptyDistrict)
 }
 
-// readDistrict calls f under the read lock. An unknown district reads as an empty one.
+// readDistrict calls f with the named district while holding the store's read lock. If the district does not exist, f
+// gets an empty district, which it must not modify.
 func readDistrict[T any](ctx context.Context, s *Store, name string, f func(*district) (T, error)) (T, error) {
 	return read(ctx, s, func() (T, error) { return f(s.districtOrEmpty(name)) })
 }
 
-// write calls f under the write lock.
+// write calls f while holding the store's write lock. It fails without calling f if ctx has ended or the store is
+// closed.
 func (s *Store) write(ctx context.Context, f func() error) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -160,7 +165,8 @@ func (s *Store) write(ctx context.Context, f func() error) error {
 	return f()
 }
 
-// writeDistrict calls f under the write lock. An unknown district is an error.
+// writeDistrict calls f with the named district while holding the store's write lock. It returns an ErrNotFound if the
+// district does not exist.
 func (s *Store) writeDistrict(ctx context.Context, name string, f func(*district) error) error {
 	return s.write(ctx, func() error {
 		d := s.districts[name]
@@ -199,7 +205,9 @@ func (s *Store) Districts(ctx context.Context, names ...string) ([]store.Distric
 	})
 }
 
-// head returns the head of a district, without HasDeferredChildren. It looks at every case and every summary.
+// head returns the district's status for [Store.Districts]: where its logs end, and what background work is pending. It
+// scans every case and every case summary. It leaves HasDeferredChildren for the caller to set, because that field
+// depends on the store's key-value items.
 func (d *district) head(name string) store.District {
 	head := store.District{
 		Name:       name,
@@ -215,8 +223,9 @@ func (d *district) head(name string) store.District {
 		head.NextSweep = calendar.Earliest(head.NextSweep, stored.sweepBound())
 	}
 
-	// The head has the lowest edition and the earliest refresh within it. From these two, HasOutdated tells whether any
-	// summary needs renewal.
+	// Each case summary records the version (Edition) of the code and calendar from which it was computed. The engine
+	// recomputes a summary if that version is old, or if its refresh time has come. Report the oldest version among the
+	// summaries, and the earliest refresh time within that version.
 	isFirst := true
 	for _, summary := range d.summaries {
 		switch {
@@ -228,15 +237,15 @@ func (d *district) head(name string) store.District {
 		}
 		isFirst = false
 	}
-	// In a head, edition 0 means that there are no summaries, and so nothing to renew. A summary that was stored
-	// without an edition would then hide the outdated ones, so it counts as -1.
+	// Report version 0 as -1, because an Edition of 0 means that the district has no summaries.
 	if len(d.summaries) > 0 && head.Edition == 0 {
 		head.Edition = -1
 	}
 	return head
 }
 
-// existing returns those of the named districts that exist, or all if none is named, sorted.
+// existing filters a list of district names, and keeps the districts that exist. If names is empty, it returns the
+// names of all districts. The result is sorted and has no duplicates. The caller must hold s.mu.
 func (s *Store) existing(names []string) []string {
 	if len(names) == 0 {
 		return slices.Sorted(maps.Keys(s.districts))
@@ -270,7 +279,8 @@ func (s *Store) Advance(ctx context.Context, to time.Time) error {
 	})
 }
 
-// advanceClock moves a virtual clock forward to t. It never moves it back.
+// advanceClock moves the virtual clock forward to t. It does nothing if t has passed or the store uses the real time.
+// The caller must hold s.mu for writing.
 func (s *Store) advanceClock(t time.Time) {
 	if s.virtual && t.After(s.clock) {
 		s.clock = t
@@ -279,7 +289,8 @@ func (s *Store) advanceClock(t time.Time) {
 
 func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Microsecond) }
 
-// Lease implements [store.Leases].
+// Lease implements [store.Leases]. It acquires or renews the right of one engine instance (the owner) to do the named
+// district's background work. The result is a fencing token, which increases whenever the lease gets a new owner.
 func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life time.Duration) (fence int64, err error) {
 	if err := store.CheckLease(owner, life); err != nil {
 		return 0, err
@@ -287,14 +298,14 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 
 	err = s.writeDistrict(ctx, name, func(d *district) error {
 		now := s.wallNow()
-		// Another owner must wait until the lease has expired or been released. The same owner keeps its fence even
-		// after that, because nobody else has held the lease in between.
+		// A new owner must wait until the lease has expired or been released. The previous owner may renew even an
+		// expired lease and keep its token, because nobody else has held the lease in between.
 		if d.lease.owner != owner {
 			if now.Before(d.lease.until) {
 				return fmt.Errorf("district %q: %w", name, store.ErrFenced)
 			}
 			d.lease.owner = owner
-			d.lease.fence++ // changes with the previous fence fail from now on
+			d.lease.fence++ // makes the previous owner's commits fail
 		}
 
 		d.lease.until = now.Add(life)

@@ -24,7 +24,8 @@ func (s *Store) Private(ctx context.Context, name string, ids []uuid.UUID) ([][]
 	})
 }
 
-// private returns sorted copies of the private values of a case.
+// private returns copies of the personal values that are stored for a case, sorted by entry number and name. It returns
+// nil for an unknown case.
 func (d *district) private(id uuid.UUID) (values []store.PrivateValue) {
 	stored := d.cases[id]
 	if stored == nil {
@@ -46,7 +47,9 @@ func copyPrivate(p store.PrivateValue) store.PrivateValue {
 	return p
 }
 
-// Erase implements [store.PrivateValues].
+// Erase implements [store.PrivateValues]. It deletes personal values of a case in the named district, and returns how
+// many it deleted. The through parameter is the sequence number of the last journal entry whose values are deleted. If
+// names are given, only values with those names are deleted.
 func (s *Store) Erase(
 	ctx context.Context, name string, id uuid.UUID, through int64, names ...string,
 ) (erased int, err error) {
@@ -54,7 +57,7 @@ func (s *Store) Erase(
 	err = s.write(ctx, func() error {
 		d := s.districtOrEmpty(name)
 		stored := d.cases[id]
-		if stored == nil { // an unknown case has nothing to erase, which is no error
+		if stored == nil { // erasing an unknown case is not an error
 			return nil
 		}
 
@@ -62,8 +65,8 @@ func (s *Store) Erase(
 			if value.Seq > through {
 				return false
 			}
-			// A search value goes with the value from which it was derived, and by the contract is not counted.
-			// Overwriting it would gain nothing, because the index has a copy in a string.
+			// A search value is a searchable copy of a personal value. Delete it together with its source, but do not
+			// count it. Overwriting its bytes would gain nothing, because the index has a copy in a string.
 			if source, isSearchValue := searchSource(value.Name); isSearchValue && isNamed(source) {
 				return true
 			}
@@ -71,14 +74,15 @@ func (s *Store) Erase(
 				return false
 			}
 
-			// The bytes are overwritten, so that they do not stay in memory until they are collected.
+			// Overwrite the bytes, so that they do not stay in memory until garbage collection.
 			clear(value.Salt)
 			clear(value.Value)
 			erased++
 			return true
 		})
 
-		// The index does not know the names of its values, so the case is indexed anew.
+		// Rebuild the case's part of the search index. The index does not record the values' names, so the erased ones
+		// cannot be picked out.
 		d.index = slices.DeleteFunc(d.index, func(v *searchValue) bool { return v.id == id })
 		for _, value := range stored.private {
 			d.addToIndex(id, value)
@@ -88,8 +92,9 @@ func (s *Store) Erase(
 	return erased, err
 }
 
-// searchSource returns the name of the value from which a search value was derived; see [store.SearchPrefix].
-// It reports false if name is not that of a search value.
+// searchSource parses the name of a search value, which is a searchable copy of a personal value. Such a name consists
+// of [store.SearchPrefix], a one-byte mark and the name of the original value. searchSource returns that last part, so
+// "@find>phone" gives "phone". The result ok is false if name lacks the prefix.
 func searchSource(name string) (source string, ok bool) {
 	marked, ok := strings.CutPrefix(name, store.SearchPrefix)
 	if !ok {
@@ -99,7 +104,8 @@ func searchSource(name string) (source string, ok bool) {
 	return marked[markLength:], true
 }
 
-// searchValue is an entry of the index that Search reads.
+// searchValue is one element of a district's search index. It maps a searchable text, such as an applicant's name, to a
+// case id.
 type searchValue struct {
 	text string
 	id   uuid.UUID
@@ -109,7 +115,8 @@ func compareSearchValues(a, b *searchValue) int {
 	return cmp.Or(strings.Compare(a.text, b.text), compareIDs(a.id, b.id))
 }
 
-// addToIndex adds a private value of a case to the index, if it is a search value.
+// addToIndex inserts one of a case's personal values into the sorted index that [Store.Search] reads. It ignores a
+// value that is not searchable, that is, whose name does not begin with [store.SearchPrefix].
 func (d *district) addToIndex(id uuid.UUID, private store.PrivateValue) {
 	if !strings.HasPrefix(private.Name, store.SearchPrefix) {
 		return
@@ -135,11 +142,12 @@ func (s *Store) Search(ctx context.Context, name, text string, limit int) ([]uui
 	})
 }
 
-// CasesByHandle implements [store.PrivateValues].
+// CasesByHandle implements [store.PrivateValues]. It finds an applicant's cases in a district by their handle, a keyed
+// hash that identifies the applicant.
 func (s *Store) CasesByHandle(ctx context.Context, name string, handle []byte, limit int) ([]uuid.UUID, error) {
 	isHandle := func(p store.PrivateValue) bool { return p.Name == store.HandleName && bytes.Equal(p.Value, handle) }
 	return readDistrict(ctx, s, name, func(d *district) (ids []uuid.UUID, _ error) {
-		// d.handles still lists the cases whose handle has been erased.
+		// Check each case's values, because d.handles still lists a case after its handle has been erased.
 		for _, id := range d.handles[string(handle)] {
 			if slices.ContainsFunc(d.cases[id].private, isHandle) {
 				ids = append(ids, id)

@@ -30,7 +30,8 @@ func (s *Store) Cursors(ctx context.Context, districts ...string) (map[string]ma
 	})
 }
 
-// SetCursor implements [store.Cursors].
+// SetCursor implements [store.Cursors]. It records how far a background task (the reader) has processed the named
+// district's log. The last two parameters are the task's old and new positions.
 func (s *Store) SetCursor(ctx context.Context, name, reader string, from, to int64) error {
 	if err := store.CheckCursor(name, reader, from, to); err != nil {
 		return err
@@ -38,16 +39,18 @@ func (s *Store) SetCursor(ctx context.Context, name, reader string, from, to int
 	return s.Summarise(ctx, name, reader, from, to, nil)
 }
 
-// Summarise implements [store.Summaries].
+// Summarise implements [store.Summaries]. It stores case summaries (rows), which a background task (the reader) has
+// computed from the named district's log. It also moves the task's cursor, which is its position in that log, as
+// [Store.SetCursor] does.
 func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int64, rows []store.Summary) error {
 	if err := store.CheckSummaries(name, reader, from, to, rows); err != nil {
 		return err
 	}
 
 	return s.writeDistrict(ctx, name, func(d *district) error {
-		// A caller that rewrites summaries without reading the log, as to refresh or copy them, passes equal positions.
+		// Equal positions mean that the caller has read nothing new from the log, so its cursor stays where it is.
 		if movesCursor := from != to; movesCursor {
-			if d.cursors[reader] != from { // it has moved since the caller read it
+			if d.cursors[reader] != from { // the cursor has moved since the caller read it
 				return fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, name, from, store.ErrConflict)
 			}
 			d.cursors[reader] = to
@@ -55,16 +58,16 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 
 		change := store.Totals{}
 		for _, row := range rows {
-			// A summary of an earlier state of the case must not replace that of a later one. One of the same state does
-			// replace it, because a refresh or a new edition computes it again although the case has no new entry.
+			// Never replace a summary with one that covers fewer journal entries. Do replace it with one that covers
+			// the same entries, because the engine also recomputes summaries as time passes.
 			if stored, exists := d.summaries[row.Case]; !exists || stored.Seq <= row.Seq {
 				d.summaries[row.Case] = row
 				addFigures(change, 1, &row)
-				addFigures(change, -1, &stored) // a first summary replaces the zero one, which has no figures
+				addFigures(change, -1, &stored) // does nothing if no summary was stored before
 			}
 		}
 
-		// A revision shows that a month's totals have changed. Figures that cancel out leave no month in change.
+		// Record which months' report totals have changed. A month is not listed if its old and new figures cancel out.
 		for _, month := range change.Months() {
 			d.revisions[month]++
 		}
@@ -98,7 +101,7 @@ func (s *Store) Summaries(ctx context.Context, query store.SummaryQuery) ([]stor
 	})
 }
 
-// matchesQuery reports whether a summary passes all filters of a query. A filter that is not set passes every summary.
+// matchesQuery reports whether a case's summary passes every filter of the query. Filters that are not set are ignored.
 func (d *district) matchesQuery(query *store.SummaryQuery, row *store.Summary) bool {
 	if !d.matchesSearch(&query.Search, row.Case) {
 		return false
@@ -122,7 +125,8 @@ func (d *district) matchesQuery(query *store.SummaryQuery, row *store.Summary) b
 		query.Received.Contains(row.Received)
 }
 
-// matchesSearch reports whether the terms find a case by its number or by a search value. Empty terms find all cases.
+// matchesSearch reports whether the case with the given id matches a search. The terms can match the end of the case's
+// number, or the start of a searchable personal value such as the applicant's name. Empty terms match every case.
 func (d *district) matchesSearch(terms *store.SearchTerms, id uuid.UUID) bool {
 	if *terms == (store.SearchTerms{}) {
 		return true
@@ -135,7 +139,9 @@ func (d *district) matchesSearch(terms *store.SearchTerms, id uuid.UUID) bool {
 	return stored.row.Number.EndsWith(terms.NumberEnd) || slices.ContainsFunc(stored.private, terms.Matches)
 }
 
-// AwaitingAnswer implements [store.Summaries].
+// AwaitingAnswer implements [store.Summaries]. It finds the named district's cases in which somebody has yet to respond
+// to a detected problem, such as a delay. The result says who must respond, keyed by case id. An ended case is left out
+// if it has not changed since the given time.
 func (s *Store) AwaitingAnswer(ctx context.Context, name string, since time.Time) (map[uuid.UUID]string, error) {
 	return readDistrict(ctx, s, name, func(d *district) (map[uuid.UUID]string, error) {
 		awaiting := map[uuid.UUID]string{}
@@ -149,7 +155,9 @@ func (s *Store) AwaitingAnswer(ctx context.Context, name string, since time.Time
 	})
 }
 
-// Outdated implements [store.Summaries].
+// Outdated implements [store.Summaries]. It returns the ids of at most limit cases whose summaries (the per-case rows
+// for lists and reports) must be recomputed. The edition parameter is the current version of the code and calendar from
+// which summaries are computed.
 func (s *Store) Outdated(
 	ctx context.Context, name string, edition int64, now time.Time, limit int,
 ) ([]uuid.UUID, error) {
@@ -179,7 +187,9 @@ func (s *Store) Count(
 	})
 }
 
-// count adds up the district's summaries by group. The result is in no order.
+// count counts the district's cases for [Store.Count], and returns one element per group, in no particular order. The
+// by parameter selects the fields to group by, like GROUP BY in SQL. The now parameter determines which open cases are
+// late.
 func (d *district) count(now time.Time, by store.Grouping) []store.Count {
 	totals := map[store.Group]store.Count{}
 	for _, row := range d.summaries {
@@ -192,7 +202,7 @@ func (d *district) count(now time.Time, by store.Grouping) []store.Count {
 		total.Resolved += contribution.Resolved
 		total.ResolvedLate += contribution.ResolvedLate
 
-		// Late is the time after which an office is late, so it may lie ahead. No work is owed in an ended case.
+		// row.Late is a deadline, and may still be in the future. Only an open case counts as late.
 		isLate := row.Outcome == "" && !row.Late.IsZero() && row.Late.Before(now)
 		if isLate {
 			total.Late++
@@ -223,12 +233,14 @@ func (s *Store) Totals(
 	})
 }
 
-// addFigures adds the figures of a summary to totals a number of times.
+// addFigures adds the report statistics in a case's summary to totals. Pass 1 for times to add the statistics, or -1 to
+// subtract them.
 func addFigures(totals store.Totals, times int64, row *store.Summary) {
-	_ = totals.AddSummary(times, row) // Summarise refuses malformed figures
+	_ = totals.AddSummary(times, row) // cannot fail, because Summarise rejects malformed figures
 }
 
-// Revisions implements [store.Summaries].
+// Revisions implements [store.Summaries]. It returns a change counter for each of the districts and months whose report
+// totals have ever changed. Callers use the counters to tell whether cached totals are still current.
 func (s *Store) Revisions(ctx context.Context, districts []string, months store.MonthRange) ([]store.Revision, error) {
 	return read(ctx, s, func() (all []store.Revision, _ error) {
 		for _, name := range slices.Compact(slices.Sorted(slices.Values(districts))) {

@@ -13,59 +13,64 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// How long each problem may last before somebody must act.
+// Grace periods for [Store.Alerts]. Each says how long a database problem may last before an operator must act.
+// stallGrace is for problems that block writes, standbyGrace for a missing synchronous standby, and vacuumGrace for
+// anything that keeps vacuum from removing dead rows.
 const (
-	stallGrace   = 20 * time.Second // a commit that waits for a standby, a locked district, a worker at fault
-	standbyGrace = 5 * time.Minute  // no standby is synchronous
+	stallGrace   = 20 * time.Second // a commit waits for a standby, a district is locked, or a Citus worker has failed
+	standbyGrace = 5 * time.Minute
 	vacuumGrace  = 30 * time.Minute
 )
 
-// passwordNotice is how long before the password of the database's role expires somebody must act.
+// passwordNotice is how long before the database password expires that its alert becomes due.
 const passwordNotice = 14 * 24 * time.Hour
 
 const (
-	// standbyTimeout is how long a commit may wait for a standby before further writes are refused.
+	// standbyTimeout is how long a commit may wait for a synchronous standby before the store refuses further writes.
 	standbyTimeout = 5 * time.Second
-	// standbyMemory is how long the alert about a missing standby lasts after the last one has gone.
+	// standbyMemory is how long Alerts keeps expecting a standby after it last saw one connected.
 	standbyMemory = 24 * time.Hour
-	// probeInterval is how often a server with a synchronous standby gets an empty commit, the probe.
+	// probeInterval is the minimum time between probes. A probe is an empty commit that tests whether the synchronous
+	// standby responds.
 	probeInterval = 10 * time.Second
-	// probeWait is how long Alerts waits for a probe.
+	// probeWait is how long Alerts waits for a probe to commit.
 	probeWait = 200 * time.Millisecond
 )
 
-// watch is what [Store.Alerts] remembers between its calls.
+// watch holds the state that [Store.Alerts] keeps from one call to the next.
 type watch struct {
 	mu        sync.Mutex
-	firstSeen map[string]time.Time // of the problems that have no start time, by the key of alertList.addTimed
-	probedAt  time.Time            // when the last probe was committed
+	firstSeen map[string]time.Time // when each current problem was first seen; see alertList.addTimed
+	probedAt  time.Time            // when the last test commit was sent; see waitForStandby
 	standbyAt time.Time            // when a standby was last seen connected
 
-	isStandbyUnreachable atomic.Bool // as last seen; it needs no lock
+	isStandbyUnreachable atomic.Bool // set by readStandbyWait; not guarded by mu
 }
 
-// Alerts lists the problems of the server that stop writes, endanger them or slow them down: a synchronous standby
-// that does not answer or is missing, a district that another session keeps locked, a password that expires, whatever
-// blocks vacuum, and on Citus the workers that do not answer or have unsafe settings. With an error it returns those
-// that it has found so far.
+// Alerts checks the database server, and returns an alert for each problem that stops, endangers or slows down writes:
 //
-// Call it every few seconds, because some problems are timed from the first call that saw them. If commits need a
-// standby and no commit is waiting, it commits an empty message at most every ten seconds, about 100 bytes of WAL, so
-// that an idle server detects a failure too. Once it has seen a commit wait for more than five seconds, the store
-// refuses writes until that wait is over.
+//   - A synchronous standby does not respond, or is missing.
+//   - A session keeps a district locked. Alerts cannot detect this on Citus, where the engine reports the lock at its
+//     next write.
+//   - The database password is going to expire.
+//   - Something keeps vacuum from removing dead rows.
+//   - A Citus worker does not respond, or has unsafe settings.
 //
-// Unless the store borrows its connections from a pool, Alerts also asks all hosts of the URL for their timelines, and
-// moves the store to a later one.
+// Call Alerts every few seconds, because some problems are timed from the first call that saw them. If it returns an
+// error, it also returns the alerts found so far.
 //
-// On Citus it finds no locked district; the engine does, at the first write.
+// Alerts has side effects. To test a synchronous standby even on an idle server, it commits an empty message (about 100
+// bytes of WAL) at most every ten seconds. If it sees a commit wait for a standby for more than five seconds, the store
+// refuses writes until that wait is over. If Config.URL lists several hosts, Alerts also checks whether another host
+// has been promoted, and switches the store to that host.
 func (s *Store) Alerts(ctx context.Context) ([]adminview.Alert, error) {
 	s.watch.mu.Lock()
 	defer s.watch.mu.Unlock()
 	alerts := &alertList{now: s.wall(), seenBefore: s.watch.firstSeen, seenNow: map[string]time.Time{}}
 
-	// primary is nil if the store borrows its connections from a pool, and so has no hosts to choose among.
+	// Look for a failover. primary is nil if the store uses Config.DB, and so has no hosts to choose from.
 	if primary := s.connector.primary; primary != nil {
-		_ = primary.askAll(ctx, s.connector.hosts) // if no host may be used, the next statement says why
+		_ = primary.askAll(ctx, s.connector.hosts) // if no host is usable, the next statement reports why
 	}
 
 	if err := s.addStandbyAlerts(ctx, alerts); err != nil {
@@ -78,7 +83,7 @@ func (s *Store) Alerts(ctx context.Context) ([]adminview.Alert, error) {
 		return alerts.all, err
 	}
 
-	// Every check that uses addTimed has succeeded, so a problem that was not seen again is over.
+	// Every check that uses addTimed has now succeeded, so forget the problems that were not seen again.
 	s.watch.firstSeen = alerts.seenNow
 
 	if err := s.addWorkerStandbyAlerts(ctx, alerts); err != nil {
@@ -96,15 +101,17 @@ type alertList struct {
 	all []adminview.Alert
 	now time.Time
 
-	// seenBefore and seenNow say when each problem was first seen. They hold the problems of the previous call, and
-	// those of this one.
+	// seenBefore and seenNow map each problem's key to the time when the problem was first seen. seenBefore has the
+	// problems of the previous call of Alerts, and seenNow has the problems of this call.
 	seenBefore, seenNow map[string]time.Time
 }
 
 func (l *alertList) add(alert adminview.Alert) { l.all = append(l.all, alert) }
 
-// addTimed adds an alert for a problem that has no start time of its own. alert.Left is the whole grace period, which
-// runs from the first call that saw the problem. key identifies the problem from one call to the next.
+// addTimed adds an alert for a problem whose start time the database does not report. The problem is instead timed from
+// the first call of [Store.Alerts] that saw it, and key identifies the problem across calls.
+//
+// Set alert.Left to the problem's whole grace period. addTimed subtracts the time that has elapsed.
 func (l *alertList) addTimed(alert adminview.Alert, key string) {
 	since, ok := l.seenBefore[key]
 	if !ok {
@@ -116,8 +123,13 @@ func (l *alertList) addTimed(alert adminview.Alert, key string) {
 	l.add(alert)
 }
 
-// addStandbyAlerts reports a synchronous standby that does not answer, and a server whose commits wait for no standby
-// although it has or recently had one. The caller holds s.watch.mu.
+// addStandbyAlerts adds alerts for two problems with replication:
+//
+//   - A commit is waiting for the synchronous standby, which may have failed.
+//   - The server has a standby, or recently had one, but commits do not wait for it. A failover could then lose
+//     commits.
+//
+// The caller must hold s.watch.mu.
 func (s *Store) addStandbyAlerts(ctx context.Context, alerts *alertList) error {
 	current, err := s.readServer(ctx)
 	if err != nil {
@@ -128,7 +140,7 @@ func (s *Store) addStandbyAlerts(ctx context.Context, alerts *alertList) error {
 	if err != nil {
 		return err
 	}
-	// A commit waits briefly for a healthy standby too, so the alert is due only once the wait has used up stallGrace.
+	// Commits also wait briefly for a healthy standby, so the alert calls for action only after stallGrace.
 	if waited > 0 {
 		alerts.add(adminview.Alert{
 			What:   "write_standby",
@@ -138,7 +150,7 @@ func (s *Store) addStandbyAlerts(ctx context.Context, alerts *alertList) error {
 		})
 	}
 
-	// A server that runs alone is not expected to have a standby, unless it had one until recently.
+	// Do not expect a standby on a standalone server, unless a standby was connected recently.
 	if current.standbys > 0 {
 		s.watch.standbyAt = alerts.now
 	}
@@ -149,10 +161,11 @@ func (s *Store) addStandbyAlerts(ctx context.Context, alerts *alertList) error {
 	return nil
 }
 
-// addLockAlerts reports the districts whose rows are locked. On Citus it finds none.
+// addLockAlerts adds an alert for each district whose row is locked by a transaction, which blocks other writes to the
+// district. It adds nothing on Citus.
 func (s *Store) addLockAlerts(ctx context.Context, alerts *alertList) error {
-	// The statement matches the rows of districts with the locks of one server. On Citus the rows are on the workers,
-	// whose locks the coordinator does not list.
+	// The query joins the district table with the server's own locks. On Citus the rows are on the workers, and the
+	// coordinator does not list their locks.
 	if s.distributed {
 		return nil
 	}
@@ -165,7 +178,8 @@ func (s *Store) addLockAlerts(ctx context.Context, alerts *alertList) error {
 		return err
 	}
 
-	// Every commit locks its district briefly. The key names the transaction, so only one that lasts uses up the grace.
+	// Every commit locks its district briefly. Include the transaction id in the key, so that the alert becomes due
+	// only if a single transaction holds the lock for all of stallGrace.
 	for _, lock := range locks {
 		holder := fmt.Errorf("the backend with pid %d holds the lock", lock.PID)
 		alerts.addTimed(adminview.LockAlert(lock.Name, stallGrace, holder), "lock "+lock.Name+" "+lock.XID)
@@ -173,7 +187,7 @@ func (s *Store) addLockAlerts(ctx context.Context, alerts *alertList) error {
 	return nil
 }
 
-// addWorkerAlerts reports the findings of [Store.CheckWorkers].
+// addWorkerAlerts adds an alert for each problem that [Store.CheckWorkers] finds on a Citus worker.
 func (s *Store) addWorkerAlerts(ctx context.Context, alerts *alertList) error {
 	findings, err := s.CheckWorkers(ctx)
 	if err != nil {
@@ -181,7 +195,7 @@ func (s *Store) addWorkerAlerts(ctx context.Context, alerts *alertList) error {
 	}
 
 	for _, finding := range findings {
-		alert := noSynchronousStandby // the only finding without Alarm
+		alert := noSynchronousStandby // the only problem that CheckWorkers reports without Alarm
 		if finding.Alarm {
 			alert = adminview.Alert{
 				What:   "worker",
@@ -196,7 +210,8 @@ func (s *Store) addWorkerAlerts(ctx context.Context, alerts *alertList) error {
 	return nil
 }
 
-// addWorkerStandbyAlerts reports the workers of Citus on which a commit waits for a standby.
+// addWorkerStandbyAlerts adds an alert for each Citus worker on which a commit is waiting for the worker's synchronous
+// standby.
 func (s *Store) addWorkerStandbyAlerts(ctx context.Context, alerts *alertList) error {
 	answers, err := askWorkers[standbyWait](ctx, s, sqlWorkerWait)
 	if err != nil {
@@ -217,7 +232,8 @@ func (s *Store) addWorkerStandbyAlerts(ctx context.Context, alerts *alertList) e
 	return nil
 }
 
-// addPasswordAlerts reports when the password of the role that logged in expires, if it ever does.
+// addPasswordAlerts adds an alert if the password with which the store logs in to PostgreSQL has an expiry date. The
+// alert's Left field is the time until an operator must act, which is two weeks (passwordNotice) before that date.
 func (s *Store) addPasswordAlerts(ctx context.Context, alerts *alertList) error {
 	var expiries []time.Time
 	if err := s.all(ctx, &expiries, sqlPasswordEnd); err != nil {
@@ -236,7 +252,8 @@ func (s *Store) addPasswordAlerts(ctx context.Context, alerts *alertList) error 
 	return nil
 }
 
-// addVacuumAlerts reports whatever blocks vacuum.
+// addVacuumAlerts adds an alert for each problem found by [Store.Health] that keeps PostgreSQL's vacuum from removing
+// dead rows, such as a session with an old snapshot.
 func (s *Store) addVacuumAlerts(ctx context.Context, alerts *alertList) error {
 	findings, err := s.Health(ctx)
 	if err != nil {
@@ -257,8 +274,12 @@ func (s *Store) addVacuumAlerts(ctx context.Context, alerts *alertList) error {
 	return nil
 }
 
-// waitForStandby returns how long the oldest commit has waited for a standby. If none waits, it starts one when a probe
-// is due. So an unreachable standby costs one connection of the server, and no more. The caller holds s.watch.mu.
+// waitForStandby measures how long the oldest pending commit has been waiting for a synchronous standby. It returns 0
+// if no commit is waiting. The caller must hold s.watch.mu.
+//
+// An idle server has no commits that would reveal a failed standby, so waitForStandby also sends an empty commit as a
+// probe, at most once per probeInterval. It sends none while a commit is waiting, so that stuck probes tie up at most
+// one server connection.
 func (s *Store) waitForStandby(ctx context.Context, current server, now time.Time) (time.Duration, error) {
 	if !current.waitsForStandby {
 		return 0, nil
@@ -274,17 +295,20 @@ func (s *Store) waitForStandby(ctx context.Context, current server, now time.Tim
 		s.watch.probedAt = now
 		ctx, cancel := context.WithTimeout(ctx, probeWait)
 		defer cancel()
-		_, _ = call[string](ctx, s, sqlProbe) // if it waits, the next call sees that
+		_, _ = call[string](ctx, s, sqlProbe) // if the probe gets stuck, the next call sees it waiting
 	}
 	return waited, nil
 }
 
-// standbyWait is the result of sqlStandbyWait. Its times are equal if no commit waits.
+// standbyWait is the result of sqlStandbyWait. Since is the start of the oldest statement that is waiting for a
+// synchronous standby, and Now is the server's time. The two are equal if nothing is waiting.
 type standbyWait struct{ Since, Now time.Time }
 
 func (w standbyWait) duration() time.Duration { return max(0, w.Now.Sub(w.Since)) }
 
-// readStandbyWait returns how long the oldest commit has waited for a standby, and notes whether that is too long.
+// readStandbyWait returns how long the oldest pending commit has been waiting for a synchronous standby, or 0 if no
+// commit is waiting. It also records whether the wait exceeds standbyTimeout, in which case checkStandby refuses
+// further writes.
 func (s *Store) readStandbyWait(ctx context.Context) (time.Duration, error) {
 	var wait standbyWait
 	err := s.read(ctx, sqlStandbyWait, nil, func() error {
@@ -292,9 +316,9 @@ func (s *Store) readStandbyWait(ctx context.Context) (time.Duration, error) {
 		if err != nil {
 			return err
 		}
-		defer func() { _ = tx.Rollback() }() // undoes the switch of role
+		defer func() { _ = tx.Rollback() }() // also undoes the role switch
 
-		// The query runs as the role that logged in, because that role may see what its own sessions wait for.
+		// Switch back to the login role, because that role may see what its own sessions are waiting for.
 		if _, err := tx.ExecContext(ctx, sqlAsLogin); err != nil {
 			return err
 		}
@@ -309,14 +333,17 @@ func (s *Store) readStandbyWait(ctx context.Context) (time.Duration, error) {
 	return waited, nil
 }
 
-// checkStandby refuses a write while the standby is known to be unreachable. Each write that waits for it keeps a
-// process of the server, even after its connection is closed, so a province would soon leave none for reading.
+// checkStandby returns an ErrUnavailable while the synchronous standby is known to be unreachable. It is called before
+// each write.
+//
+// A write that waits for the standby occupies a server process, even after its connection is closed. Without this
+// check, waiting writes would soon use up the server's connections, and reads would fail too.
 func (s *Store) checkStandby(ctx context.Context) error {
 	if !s.watch.isStandbyUnreachable.Load() {
 		return nil
 	}
 
-	// The standby may have come back since it was last checked.
+	// Check again, because the standby may have come back.
 	waited, err := s.readStandbyWait(ctx)
 	if err != nil {
 		return err

@@ -15,20 +15,25 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// array is a one-dimensional array in PostgreSQL's binary format. It takes a quarter less work than
-// the text format. After a header, each element is its size in four bytes, or -1 for NULL, followed by its value.
+// array builds a one-dimensional array in PostgreSQL's binary format, for use as a statement parameter. The binary
+// format is about 25% cheaper to process than the text format. Set elem to the element type, append elements with
+// methods such as int and text, and then call bytes.
+//
+// The encoding is a header followed by the elements. Each element is a four-byte size (-1 for NULL) followed by the
+// value.
 type array struct {
 	elem     oid.Oid
-	sizeHint int    // expected size of the elements in bytes, to avoid regrowing
+	sizeHint int    // expected total size of the elements in bytes, for preallocation
 	n        uint32 // the number of elements
-	nulls    uint32 // 1 when an element is NULL
-	body     []byte // the header, which the method bytes fills in, and the elements
+	nulls    uint32 // 1 if any element is NULL, otherwise 0
+	body     []byte // space for the header, followed by the encoded elements
 }
 
-// headerSize covers five words: dimensions, null flag, element type, length and lower bound.
+// headerSize is the size in bytes of a binary array's header. The header has five 32-bit words: number of dimensions,
+// null flag, element type, length and lower bound.
 const headerSize = 5 * 4
 
-// bytes returns the encoded array.
+// bytes fills in the header and returns the array in PostgreSQL's binary format. The result shares memory with a.
 func (a *array) bytes() encodedArray {
 	if a.body == nil {
 		a.body = make([]byte, headerSize)
@@ -42,13 +47,14 @@ func (a *array) bytes() encodedArray {
 	return a.body
 }
 
-// encodedArray is an array as the argument of a statement.
+// encodedArray is an array in PostgreSQL's binary format, ready to be passed as a statement parameter.
 type encodedArray []byte
 
 // Value implements [driver.Valuer].
 func (a encodedArray) Value() (driver.Value, error) { return []byte(a), nil }
 
-// text returns the array in the text format, for a connection that cannot send the binary one.
+// text converts the array from PostgreSQL's binary format to its text format, such as {"1","2",NULL}. It is used for
+// connections borrowed from Config.DB, which may be unable to send binary parameters.
 func (a encodedArray) text() string {
 	elem := oid.Oid(binary.BigEndian.Uint32(a[8:])) // the third word of the header
 
@@ -74,14 +80,15 @@ func (a encodedArray) text() string {
 
 var escapeElement = strings.NewReplacer(`\`, `\\`, `"`, `\"`)
 
-// elementText converts one element from the binary format of its type to the text format.
+// elementText converts one array element from PostgreSQL's binary format to its text format. The elem parameter is the
+// element's type.
 func elementText(elem oid.Oid, value []byte) string {
 	switch elem {
 	case oid.T_bool:
 		return strconv.FormatBool(value[0] == 1)
 	case oid.T_bytea:
 		return `\x` + hex.EncodeToString(value)
-	case oid.T_uuid: // PostgreSQL accepts it without hyphens
+	case oid.T_uuid: // PostgreSQL accepts a UUID without hyphens
 		return hex.EncodeToString(value)
 	case oid.T_int8:
 		return strconv.FormatInt(int64(binary.BigEndian.Uint64(value)), 10)
@@ -93,7 +100,8 @@ func elementText(elem oid.Oid, value []byte) string {
 	}
 }
 
-// beginElement counts an element and writes its size, which is -1 for NULL. The caller appends the value.
+// beginElement starts a new array element by appending its size in bytes, or -1 for NULL. The caller must then append
+// the value to a.body.
 func (a *array) beginElement(size int) {
 	if a.body == nil {
 		a.body = make([]byte, headerSize, headerSize+max(a.sizeHint, 4+size))
@@ -131,7 +139,7 @@ func (a *array) blob(b []byte) {
 	a.body = append(a.body, b...)
 }
 
-// id adds an id; uuid.Nil is NULL.
+// id appends a UUID to the array. It appends NULL for uuid.Nil.
 func (a *array) id(u uuid.UUID) {
 	if u == uuid.Nil {
 		a.null()
@@ -143,7 +151,7 @@ func (a *array) id(u uuid.UUID) {
 // epoch is the origin of PostgreSQL's timestamps, in microseconds since 1970.
 var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()
 
-// instant adds an instant; the zero time is NULL.
+// instant appends a timestamp to the array. It appends NULL for the zero time.
 func (a *array) instant(t time.Time) {
 	if t.IsZero() {
 		a.null()
@@ -152,13 +160,15 @@ func (a *array) instant(t time.Time) {
 	a.int(t.UnixMicro() - epoch)
 }
 
-// intArray scans an array of integers in the text format: {1,2,3}.
+// intArray is a scan destination for a PostgreSQL integer array in text format, such as {1,2,3}.
 type intArray []int64
 
-// Scan implements [sql.Scanner]. It reads "{}" as one zero, which does no harm: it serves the result of a commit, and
-// that has numbers for at least one change.
+// Scan implements [sql.Scanner]. It parses a PostgreSQL integer array in text format, such as {1,2,3}.
+//
+// The empty array "{}" is misread as a single zero. That is harmless, because intArray is used only for the result of a
+// commit, which is never empty.
 func (a *intArray) Scan(value any) error {
-	if text, ok := value.(string); ok { // as pgx gives it
+	if text, ok := value.(string); ok { // pgx returns a string
 		value = []byte(text)
 	}
 	literal, ok := value.([]byte)
@@ -166,12 +176,12 @@ func (a *intArray) Scan(value any) error {
 		return fmt.Errorf("%w: got %T, expected an array of numbers", store.ErrCorrupt, value)
 	}
 
-	*a = make(intArray, 0, len(literal)/2) // a number takes at least a digit and a separator
+	*a = make(intArray, 0, len(literal)/2) // each number takes at least a digit and a separator
 	magnitude := int64(0)
 	sign := int64(1)
 	for _, char := range literal[1:] {
 		switch {
-		case char == '-': // the format allows it, although a commit returns just kinds, seqs, positions and counts
+		case char == '-': // valid in the format, although commits return no negative numbers
 			sign = -1
 		case char >= '0' && char <= '9':
 			magnitude = 10*magnitude + int64(char-'0')
@@ -186,7 +196,8 @@ func (a *intArray) Scan(value any) error {
 	return nil
 }
 
-// idArray implements [sqlstore.Dialect.IDs]. Citus skips shards only if the parameter is an array.
+// idArray implements [sqlstore.Dialect.IDs]. It encodes district ids as one statement parameter of type bigint[]. Given
+// an array, Citus can skip the shards that hold none of those districts.
 func idArray(ids []int64) any {
 	list := array{elem: oid.T_int8}
 	for _, id := range ids {
@@ -199,7 +210,7 @@ func idArray(ids []int64) any {
 	return districtIDs{first: ids[0], encoded: list.bytes()}
 }
 
-// caseArray returns case ids as the parameter of a statement.
+// caseArray encodes case ids as a statement parameter of type uuid[].
 func caseArray(ids []uuid.UUID) any {
 	a := array{elem: oid.T_uuid}
 	for _, id := range ids {

@@ -10,17 +10,18 @@ import (
 
 var _ store.Atomic = (*Store)(nil)
 
-// ErrNotOwner is the ErrInvalid of [Store.Atomically] on Citus, if the URL is not the owner's.
+// ErrNotOwner is returned by [Store.Atomically] on Citus if the store did not log in as the owner of the schema. It
+// wraps [store.ErrInvalid].
 var ErrNotOwner = fmt.Errorf("%w: on Citus this needs the URL of the owner", store.ErrInvalid)
 
-// Atomically implements [store.Atomic]. The view is a store with a single connection, on which a
-// transaction stays open. The server rolls that back if this process dies. While it lasts, it locks
-// the districts that it has written to, and keeps dead rows from being removed.
+// Atomically implements [store.Atomic]. It calls do with a second store that runs all its statements in one
+// transaction, and commits if do returns nil. The server rolls the transaction back if this process dies. While the
+// transaction is open, it locks the districts that it has written to, and keeps vacuum from removing dead rows.
 //
-// On Citus it needs the owner's URL, or returns [ErrNotOwner]. The functions write as the owner, and
-// Citus lets no other role read what the transaction has written.
+// On Citus, Atomically returns [ErrNotOwner] unless the store logs in as the owner of the schema. The store's SQL
+// functions write as the owner, and Citus lets no other role read those writes within the transaction.
 func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) error {
-	if s.readOnly { // reopen does not keep that mode, so the view would accept writes
+	if s.readOnly { // reopen always returns a writable store
 		return store.ErrReadOnly
 	}
 
@@ -30,7 +31,7 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 	}
 	defer view.Close() // after a failure, this rolls the transaction back
 
-	// The transaction ends with its connection, so the pool must not retire that.
+	// Keep the pool from retiring its only connection, because that would end the transaction.
 	view.db.SetConnMaxIdleTime(0)
 	view.db.SetConnMaxLifetime(0)
 
@@ -44,7 +45,7 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 		return err
 	}
 
-	// From here on, a new connection would write outside the transaction.
+	// Refuse new connections from now on, because they would write outside the transaction.
 	view.connector.check = func(context.Context, driver.QueryerContext) error {
 		return fmt.Errorf("%w: the connection was lost in the middle of a transaction", store.ErrUnavailable)
 	}

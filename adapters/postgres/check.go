@@ -13,16 +13,18 @@ import (
 
 var _ store.Checker = (*Store)(nil)
 
-// Check implements [store.Checker]. It looks for
+// Check implements [store.Checker]. It returns a [*store.CorruptError] for the first of these kinds of damage that it
+// finds:
 //
-//   - rows of a district that does not exist;
-//   - districts whose id does not match their name, which the directory lacks, or whose cursors or
-//     lease are impossible;
-//   - private values without an entry, and numbers without a case;
-//   - gaps in the numbering of definitions, and an invalid virtual clock.
+//   - a row that belongs to a district that does not exist;
+//   - a district whose id does not match its name, or that [Store.Directory] does not list;
+//   - an impossible log cursor or lease;
+//   - a personal value without a journal entry, or a case number without a case;
+//   - a gap in the numbering of the stored procedure definitions;
+//   - an invalid virtual clock.
 //
-// It cannot detect plausible values, such as another lease owner or another cursor within the log.
-// It reads keys page by page, to keep its statements and their snapshots short.
+// Check cannot detect a wrong but plausible value, such as a different lease owner. It reads keys page by page, to keep
+// its statements and their snapshots short.
 func (s *Store) Check(ctx context.Context) error {
 	if err := s.checkAllStrays(ctx); err != nil {
 		return err
@@ -39,11 +41,13 @@ func (s *Store) Check(ctx context.Context) error {
 		return &store.CorruptError{Why: sqlstore.InvalidColumn("definition.number, catalogue.size")}
 	}
 
-	_, _, err := s.Now(ctx) // fails on an invalid virtual clock
+	_, _, err := s.Now(ctx) // fails if the virtual clock is invalid
 	return err
 }
 
-// checkDistricts checks the row of each district, and the keys of its numbers and private values.
+// checkDistricts is the part of [Store.Check] that looks for damage in each district. It validates the district's own
+// row. It also checks that every case number has a case, and that every personal value has a journal entry. It returns
+// a *store.CorruptError for the first damaged row.
 func (s *Store) checkDistricts(ctx context.Context) error {
 	var districts []struct {
 		ID    int64  `db:"district_id"`
@@ -54,8 +58,8 @@ func (s *Store) checkDistricts(ctx context.Context) error {
 		return err
 	}
 
-	// Read the directory second. On Citus it is a table of its own, in which a district is listed before it is created.
-	// So a district that is created meanwhile is not mistaken for unlisted.
+	// Read the directory after the districts, so that a district created in between is not reported as unlisted. On
+	// Citus the directory is a separate table, to which a district is added before the district is created.
 	directory, err := s.Directory(ctx)
 	if err != nil {
 		return err
@@ -70,7 +74,7 @@ func (s *Store) checkDistricts(ctx context.Context) error {
 	for _, district := range districts {
 		name := district.Name
 		switch {
-		case district.ID != sqlstore.DistrictID(name): // the store finds a district's rows by this function of its name
+		case district.ID != sqlstore.DistrictID(name): // the store derives the id from the name
 			return &store.CorruptError{District: name, Why: sqlstore.InvalidColumn("district.district_id")}
 		case !listed[name]:
 			return &store.CorruptError{District: name, Why: sqlstore.InvalidColumn("directory.name")}
@@ -88,10 +92,12 @@ func (s *Store) checkDistricts(ctx context.Context) error {
 	return nil
 }
 
-// checkAllStrays reports the first stray row: one whose district does not exist.
+// checkAllStrays looks for stray rows, which belong to a district that does not exist. It returns a *store.CorruptError
+// for the first stray row in any of the listed tables.
 func (s *Store) checkAllStrays(ctx context.Context) error {
-	// The expressions caseID and seq give the Case and Seq of the error. order follows the table's primary key. The
-	// table item is left out, because items may be stored before their district exists.
+	// Each element gives a table's name, and two SQL expressions that identify a row in the error. It ends with the
+	// columns to sort by after the district id, which follow the table's primary key. The table "item" is omitted,
+	// because items may be stored before their district exists.
 	tables := []struct{ name, caseID, seq, order string }{
 		{"register", "null::uuid", "position", "position"},
 		{"cases", "case_id", "seq", "case_id"},
@@ -115,8 +121,10 @@ func (s *Store) checkAllStrays(ctx context.Context) error {
 	return nil
 }
 
-// checkStray reports the first row of a table whose district does not exist. It skips from one district id to the
-// next instead of reading every key. known remembers districts that were found to exist, from one table to the next.
+// checkStray returns a *store.CorruptError if a table has a row whose district does not exist. The statement must
+// select the table's first row whose district id is at least $1, so that only one row per district is read.
+//
+// The known map caches the ids of existing districts across calls. checkStray adds to it.
 func (s *Store) checkStray(ctx context.Context, statement, table string, known map[int64]bool) error {
 	from := int64(math.MinInt64)
 	for {
@@ -152,7 +160,8 @@ func (s *Store) checkStray(ctx context.Context, statement, table string, known m
 	}
 }
 
-// keyRow is the key of a row, and the name of its invalid column, if any.
+// keyRow is one row of a query that checkKeys runs. It holds the key of a table row; each query sets only the fields
+// that its table has. Wrong names the row's invalid column, or is "" if the row is valid.
 type keyRow struct {
 	CaseID uuid.UUID `db:"case_id"`
 	Seq    int64     `db:"seq"`
@@ -161,8 +170,10 @@ type keyRow struct {
 	Wrong  string    `db:"wrong"`
 }
 
-// checkKeys pages through a table's keys in one district, and reports the first row that statement marks as wrong.
-// after returns the parameters that select the rows after a key.
+// checkKeys runs an integrity query over one district's rows in a table, page by page. It returns a *store.CorruptError
+// for the first row in which the query reports an invalid column (keyRow.Wrong).
+//
+// The after function converts the last row of a page to the query parameters that select the next page.
 func (s *Store) checkKeys(ctx context.Context, district, statement string, after func(keyRow) []any) error {
 	last := keyRow{Seq: math.MinInt64, Number: math.MinInt64} // sorts before every key
 	for {

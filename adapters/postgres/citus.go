@@ -16,16 +16,19 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// undistributed is a table of districts, or a function, that Citus has not put on the workers as it should be.
+// undistributed is a row of sqlUndistributed. It describes a table or SQL function that has yet to be distributed to
+// the workers of a Citus cluster.
 type undistributed struct {
 	Name    string
-	First   bool // the table district, with which all others are colocated
+	First   bool // true for the table "district", with which all other tables are colocated
 	IsTable bool `db:"is_table"`
-	// IsOfDistrict is false for a function that each server runs by itself, such as the one that reports its settings.
+	// IsOfDistrict is true for a table, and for a function whose first parameter is a district id. It is false for
+	// other functions, such as the function that reports a server's settings.
 	IsOfDistrict bool `db:"of_district"`
 }
 
-// notDistributed is the warning about a database that has Citus and does not use it.
+// notDistributed is the warning for a database that has the Citus extension, but whose tables have not been distributed
+// to the workers.
 var notDistributed = Setting{
 	Name:   "motcua.district",
 	Value:  "local",
@@ -33,9 +36,12 @@ var notDistributed = Setting{
 	Why:    i18n.T("Citus is installed, but all tables are on the coordinator; stop the servers and migrate the database"),
 }
 
-// prepareCitus reports whether the districts are distributed. If the database has Citus, an owner that is not read-only
-// distributes a schema that is new, and what a migration has added to a distributed one. Any other schema needs the
-// mode Migrate, because it may be large and in use.
+// prepareCitus is called when the store is opened. If the database has the Citus extension, it distributes the tables
+// and functions from the coordinator to the workers. It reports whether the schema is now distributed.
+//
+// It changes nothing unless the store is writable and logs in as the schema's owner (isOwner). A schema that was just
+// created (isNew) is distributed automatically. An existing schema that is still on the coordinator may be large and in
+// use, so it is distributed only in Migrate mode.
 func prepareCitus(ctx context.Context, config Config, db *sqlx.DB, isOwner, isNew bool) (distributed bool, err error) {
 	var installed bool
 	if err := db.GetContext(ctx, &installed, sqlHasCitus); err != nil {
@@ -52,16 +58,17 @@ func prepareCitus(ctx context.Context, config Config, db *sqlx.DB, isOwner, isNe
 
 	mayMigrate := isOwner && config.Mode != ReadOnly
 	if len(remaining) == 0 {
-		// A worker may have been added, where Citus leaves the functions executable by everybody. The statement goes to
-		// every worker, so it is kept for an explicit migration. Its error is ignored, because a worker that is down
-		// must not keep the store from opening; Store.Warnings reports that worker.
+		// Revoke public access to the functions again, because Citus leaves them executable by everybody on a newly
+		// added worker. The statement goes to every worker, so run it only in an explicit migration. Ignore its error,
+		// because a worker that is down must not keep the store from opening; Store.Warnings reports such a worker.
 		if mayMigrate && config.Mode == Migrate {
 			_, _ = db.ExecContext(ctx, sqlRevokeFunctions)
 		}
 		return true, nil
 	}
 
-	// The table district heads the list until it is distributed. From then on, the schema needs the rest too.
+	// The table "district" is always distributed first. If it is no longer in the list, the schema is partly
+	// distributed, as after a migration that added a table. The remaining objects must then follow.
 	hasBegun := !remaining[0].First
 	mayBegin := mayMigrate && (isNew || config.Mode == Migrate)
 	switch {
@@ -77,8 +84,9 @@ func prepareCitus(ctx context.Context, config Config, db *sqlx.DB, isOwner, isNe
 	}
 }
 
-// distribute spreads the tables of districts over the workers, with their rows, and lets Citus send
-// each function's calls to the worker of its district. Citus allows no transaction that does both.
+// distribute moves the tables that hold district data to the Citus workers, sharded by district. It then distributes
+// the SQL functions, so that Citus routes each call to the worker that has the district. The two steps use separate
+// transactions, because Citus does not allow both in one.
 func distribute(ctx context.Context, config Config) error {
 	connector, err := config.connector(distributionTimeout)
 	if err != nil {
@@ -98,8 +106,9 @@ func distribute(ctx context.Context, config Config) error {
 	return distributeAll(ctx, db, functions)
 }
 
-// distributeAll distributes either the tables or the functions, all or none of them. A lock lets
-// only one node do so at a time.
+// distributeAll distributes the remaining schema objects of one kind to the Citus workers, in a single transaction. It
+// handles the tables if the tables parameter is true, and otherwise the SQL functions. A database lock keeps two
+// processes from doing this at once.
 func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 	tx, err := db.BeginTxx(ctx, nil)
 	if err != nil {
@@ -107,7 +116,7 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 	}
 	defer func() { _ = tx.Rollback() }() // a no-op after Commit
 
-	// Read the list under the lock, because another node may have done the work meanwhile.
+	// Take the lock before listing the objects, because another process may have distributed them in the meantime.
 	if _, err := tx.ExecContext(ctx, sqlLockDistribution); err != nil {
 		return err
 	}
@@ -116,7 +125,7 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 		return err
 	}
 
-	// run keeps the first error in runErr, and does nothing from then on.
+	// run executes a statement, unless an earlier statement has failed. runErr holds the first error.
 	var runErr error
 	run := func(statement string, args ...any) {
 		if runErr == nil {
@@ -124,33 +133,35 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 		}
 	}
 
-	// A worker would refuse a function that names a table which only the coordinator has.
+	// Skip the validation of function bodies, because a worker would reject a function that refers to a table that
+	// exists only on the coordinator.
 	if !tables {
 		run(sqlSkipBodyChecks)
 	}
 	for _, object := range remaining {
 		switch {
 		case object.IsTable != tables:
-			// It belongs to the other transaction.
+			// The other call of distributeAll handles this object.
 		case object.First:
 			run(sqlDistributeTable, object.Name, "none") // colocated with no other table
 			run(sqlDropLocalRows, object.Name)           // Citus leaves the copied rows on the coordinator
-			run(sqlFillDirectory)                        // Append lists a district only if the tables are distributed
+			// list the existing districts; new ones are listed as they are created
+			run(sqlFillDirectory)
 		case object.IsTable:
 			run(sqlDistributeTable, object.Name, "motcua.district")
 			run(sqlDropLocalRows, object.Name)
 		case object.IsOfDistrict:
-			// With a generic plan, Citus would keep memory for each of its statements until the connection ends.
+			// Turn off generic plans, for which Citus would keep memory for each statement until the connection ends.
 			run(fmt.Sprintf(sqlPlanEachTime, object.Name))
 			run(sqlDistributeFunction, object.Name)
-		default: // a function without a district to route by is only copied to the workers
+		default: // without a district parameter, calls cannot be routed, so only copy the function
 			run(sqlCopyFunction, object.Name)
 		}
 		if runErr != nil {
 			return fmt.Errorf("distribute %s: %w", object.Name, runErr)
 		}
 	}
-	// Citus leaves the functions that it has copied executable by everybody.
+	// Revoke public access, because Citus leaves the copied functions executable by everybody.
 	if !tables {
 		run(sqlRevokeFunctions)
 	}
@@ -161,7 +172,8 @@ func distributeAll(ctx context.Context, db *sqlx.DB, tables bool) error {
 	return tx.Commit()
 }
 
-// Directory implements [store.Store]. On Citus the host is a worker's name and port.
+// Directory implements [store.Store]. On Citus, the Host of each listing is the name and port of the worker that has
+// the district.
 func (s *Store) Directory(ctx context.Context) ([]store.Listing, error) {
 	if !s.distributed {
 		return s.Reader.Directory(ctx)
@@ -175,20 +187,25 @@ func (s *Store) Directory(ctx context.Context) ([]store.Listing, error) {
 	return listings, nil
 }
 
-// CheckWorkers lists, with Alarm, the workers of Citus that do not answer or have unsafe settings,
-// and without it those that have standbys but no synchronous one. It waits at most three seconds for
-// the workers, and finds nothing in a database on one server.
+// CheckWorkers checks every worker of a Citus cluster, and returns one [Setting] for each problem. It waits at most
+// three seconds for the workers to respond. It returns nothing for a database that does not use Citus.
+//
+// A worker that does not respond or has unsafe settings is an urgent problem, and has Setting.Alarm set. A worker whose
+// standbys are all asynchronous gets only a warning.
 func (s *Store) CheckWorkers(ctx context.Context) ([]Setting, error) {
 	found, err := s.checkWorkers(ctx)
 	return slices.Concat(found.refused, found.troubles), err
 }
 
-// workerFindings are the settings of workers that are refused, those that only cost speed, and
-// whatever else is wrong with them.
+// workerFindings holds the problems found on Citus workers. The refused field lists unsafe settings, and warned lists
+// settings that are only inadvisable. The troubles field lists workers that do not respond, and workers whose standbys
+// are all asynchronous.
 type workerFindings struct{ refused, warned, troubles []Setting }
 
-// checkWorkers applies the rules for a server to every worker. One that does not answer is not
-// refused, because the districts on the others must be served.
+// checkWorkers checks the settings of every Citus worker against the same rules as those of the main server.
+//
+// The result lists a worker that does not respond separately from workers with unsafe settings. Unsafe settings keep
+// the store from opening. A silent worker does not, because the districts on the other workers can still be served.
 func (s *Store) checkWorkers(ctx context.Context) (workerFindings, error) {
 	askedAt := s.wall()
 	answers, err := askWorkers[facts](ctx, s, sqlWorkerFacts)
@@ -210,12 +227,14 @@ func (s *Store) checkWorkers(ctx context.Context) (workerFindings, error) {
 			continue
 		}
 
-		// A worker may have any time zone, because instants travel between the servers with their offsets.
+		// Accept any time zone on a worker, because timestamps travel between the servers with their UTC offsets.
 		worker := answer.value
 		worker["TimeZone"] = "UTC"
 
-		// The worker read its clock at some point during the call, so compare it with the nearest such point.
-		now, _ := worker.clock() // evaluate refuses a clock that cannot be read
+		// The worker's clock must be compared with this machine's time at the moment when the worker read it. That
+		// moment lies between askedAt and answeredAt. Take the time in that range that is nearest to the worker's
+		// reading, so that network delay does not count as clock skew.
+		now, _ := worker.clock() // evaluate reports an unreadable clock
 		if now.Before(askedAt) {
 			now = askedAt
 		} else if now.After(answeredAt) {
@@ -231,7 +250,9 @@ func (s *Store) checkWorkers(ctx context.Context) (workerFindings, error) {
 	return found, nil
 }
 
-// onHost puts the name of a worker before those of its settings, and sets their Alarm. It changes settings in place.
+// onHost labels a list of problems with the Citus worker on which they were found, by putting the worker's address
+// before each Name. The alarm parameter says whether to mark the problems as urgent. onHost modifies the slice in place
+// and returns it.
 func onHost(host string, settings []Setting, alarm bool) []Setting {
 	for i := range settings {
 		settings[i].Name = host + " " + settings[i].Name
@@ -240,7 +261,8 @@ func onHost(host string, settings []Setting, alarm bool) []Setting {
 	return settings
 }
 
-// workerBlockers returns the rows of health_v4 on the workers that answer.
+// workerBlockers asks each Citus worker what is keeping vacuum from removing dead rows, such as a session with an old
+// snapshot. It prefixes each blocker's name with the worker's address. Workers that do not respond are skipped.
 func (s *Store) workerBlockers(ctx context.Context) ([]vacuumBlocker, error) {
 	answers, err := askWorkers[[]vacuumBlocker](ctx, s, sqlWorkerHealth)
 	if err != nil {
@@ -251,25 +273,28 @@ func (s *Store) workerBlockers(ctx context.Context) ([]vacuumBlocker, error) {
 	for _, answer := range answers {
 		for _, blocker := range answer.value {
 			if blocker.What == "" {
-				continue // the row that health_v4 always returns
+				continue // not a blocker; the query always adds one row without a name
 			}
 			blocker.What = answer.host + " " + blocker.What
-			blocker.Since.NotNull = !blocker.Since.IsZero() // decoding from JSON does not set it
+			blocker.Since.NotNull = !blocker.Since.IsZero() // JSON decoding does not set NotNull
 			all = append(all, blocker)
 		}
 	}
 	return all, nil
 }
 
-// workerAnswer is a worker's answer to a statement, or why it gave none.
+// workerAnswer is the result of running a statement on one Citus worker. The value is valid only if err is nil.
 type workerAnswer[T any] struct {
 	host  string
 	value T
 	err   error
 }
 
-// askWorkers has the coordinator send a statement that selects one JSON value to all workers at once. It fails only
-// if the workers cannot be listed; the failure of a worker is in its answer. Without Citus there are no answers.
+// askWorkers runs a statement on all Citus workers concurrently, and returns one answer per worker. The statement must
+// select a single JSON value, which is decoded into T. There are no answers if the database does not use Citus.
+//
+// It returns an error only if the workers cannot be listed. A worker's own failure or timeout is reported in its
+// answer.
 func askWorkers[T any](ctx context.Context, s *Store, statement string) ([]workerAnswer[T], error) {
 	if !s.distributed {
 		return nil, nil
@@ -296,7 +321,7 @@ func askWorkers[T any](ctx context.Context, s *Store, statement string) ([]worke
 	return answers, nil
 }
 
-// workerAddress is a row of sqlWorkers.
+// workerAddress is the network address of a Citus worker, as selected by sqlWorkers.
 type workerAddress struct {
 	Name string `db:"nodename"`
 	Port int    `db:"nodeport"`
@@ -304,9 +329,11 @@ type workerAddress struct {
 
 func (w workerAddress) String() string { return fmt.Sprintf("%s:%d", w.Name, w.Port) }
 
-// askWorker has the coordinator send a statement to one worker, and decodes the JSON value that it selects into dest.
+// askWorker runs a statement on one Citus worker, through the coordinator. The statement must select a single JSON
+// value, which is decoded into dest. If the worker timed out within the last workerTimeout, askWorker fails
+// immediately.
 func (s *Store) askWorker(ctx context.Context, worker workerAddress, statement string, dest any) error {
-	// One check asks several questions, and need not wait for a hung worker at each of them.
+	// A health check sends several statements, and should not wait for a hung worker each time.
 	host := worker.String()
 	hungAt, hasHung := s.hungWorkers.Load(host)
 	if hasHung && time.Since(hungAt.(time.Time)) < workerTimeout {
@@ -315,10 +342,10 @@ func (s *Store) askWorker(ctx context.Context, worker workerAddress, statement s
 
 	var reply struct {
 		Success bool
-		Result  string // the value, or without Success an error message
+		Result  string // the JSON value, or an error message if Success is false
 	}
 	if err := s.db.GetContext(ctx, &reply, sqlAskWorker, worker.Name, worker.Port, statement); err != nil {
-		// The worker counts as hung only if ctx has ended, normally by its timeout. A quick failure costs nothing to
+		// Remember the worker as hung only if ctx ended while the worker was being asked. A quick failure is cheap to
 		// repeat.
 		if ctx.Err() != nil {
 			s.hungWorkers.Store(host, time.Now())

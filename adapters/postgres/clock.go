@@ -11,19 +11,22 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Now implements [store.Clock]. A real clock is this machine's, so it costs no round trip. Unless
-// Config.Unsafe is set, each new connection of the open store compares it with the server's.
+// Now implements [store.Clock]. It returns the current time, and reports whether the database has a virtual (simulated)
+// clock.
+//
+// The real time is read from this machine's clock, without a query. Each new connection checks that this clock agrees
+// with the server's clock, unless Config.Unsafe is set.
 func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
 	if !s.virtual {
-		// No statement is sent, so nothing else would notice that the store is closed or that ctx has ended.
+		// Check explicitly, because this path sends no query that would fail on a closed store or an ended ctx.
 		if err := s.checkUsable(ctx); err != nil {
 			return time.Time{}, false, err
 		}
 		return s.wallNow(), false, nil
 	}
 
-	// No commit moves the clock's row, because on Citus it lies on another machine. So the virtual time is the
-	// later of that row and the latest time that any district has committed.
+	// A commit advances the virtual time too, but does not update the stored clock, because on Citus the clock's row is
+	// on another machine. So return the later of the stored clock and the latest time that any district has committed.
 	advanced, virtual, err := s.Clock(ctx)
 	if err != nil {
 		return advanced, virtual, err
@@ -41,7 +44,7 @@ func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
 
 // Advance implements [store.Clock].
 func (s *Store) Advance(ctx context.Context, to time.Time) error {
-	virtual, err := call[bool](ctx, s, sqlAdvance, sortableInstant(to)) // the zero time moves nothing
+	virtual, err := call[bool](ctx, s, sqlAdvance, sortableInstant(to)) // the zero time leaves the clock unchanged
 	if err != nil {
 		return err
 	}
@@ -58,7 +61,8 @@ func (s *Store) WallTime(ctx context.Context) (time.Time, error) {
 	return server.UTC(), err
 }
 
-// makeVirtual gives a database that has no district yet a virtual clock.
+// makeVirtual switches the database to a virtual clock, which lets tests and simulations control the time. It returns
+// an ErrNotVirtual if the database already has districts that use the real time.
 func (s *Store) makeVirtual(ctx context.Context) error {
 	made, err := call[bool](ctx, s, sqlVirtual)
 	if err != nil {
@@ -70,17 +74,23 @@ func (s *Store) makeVirtual(ctx context.Context) error {
 	return nil
 }
 
-// wallNow returns the wall clock, truncated to microseconds.
+// wallNow returns this machine's time in UTC, truncated to microseconds.
 func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Microsecond) }
 
-// sweepWait is how long a read waits for sweep bounds to move. They only save work, and a locked
-// district must stay readable.
+// sweepWait limits how long a read waits for moveSweeps to update the timer index. The update is only an optimisation,
+// and a district must stay readable while it is locked.
 const sweepWait = 500 * time.Millisecond
 
-// moveSweeps implements [sqlstore.Dialect.MoveSweeps]. The SQL function locks the district's row first: a case row that
-// moved during a commit would look like a conflict to that commit.
+// moveSweeps implements [sqlstore.Dialect.MoveSweeps]. It postpones the next timer check of the given cases.
+//
+// The store finds due timers through an indexed column, sweep_at, which may be earlier than a case's next timer. When a
+// search finds cases that are not yet due, moveSweeps sets that column to each case's next timer. Later searches then
+// skip those cases.
+//
+// The update locks the district's row first. Otherwise a concurrent commit would mistake the updated case row for a
+// conflict.
 func (s *Store) moveSweeps(ctx context.Context, district string, rows []sqlstore.SweptRow) error {
-	if s.readOnly { // the write would be refused, and would fail the read that called
+	if s.readOnly { // skip the update, so that the search does not fail with ErrReadOnly
 		return nil
 	}
 
@@ -95,8 +105,8 @@ func (s *Store) moveSweeps(ctx context.Context, district string, rows []sqlstore
 	defer cancel()
 	_, err := call[string](limited, s, sqlMoveSweep, sqlstore.DistrictID(district), cases.bytes(), seqs.bytes())
 
-	// The write only saves work, so exceeding sweepWait does not fail the read that called. The end of that read's own
-	// context does.
+	// The update is only an optimisation, so do not fail the search if sweepWait runs out. Do fail it if the caller's
+	// own context has ended.
 	tookTooLong := limited.Err() != nil && ctx.Err() == nil
 	if tookTooLong {
 		return nil
@@ -104,7 +114,8 @@ func (s *Store) moveSweeps(ctx context.Context, district string, rows []sqlstore
 	return err
 }
 
-// sortableInstant converts an instant to a parameter; the zero time sorts before all others.
+// sortableInstant converts t to a statement parameter. The zero time becomes "-infinity", so that it sorts before all
+// other times.
 func sortableInstant(t time.Time) any {
 	if t.IsZero() {
 		return "-infinity"
@@ -112,7 +123,9 @@ func sortableInstant(t time.Time) any {
 	return t
 }
 
-// IsElsewhere implements [store.WallClock]. Behind a pooler it compares the server with the pooler.
+// IsElsewhere implements [store.WallClock]. It reports whether the database server is known to run on another machine,
+// in which case its clock is an independent check on the local clock. Behind a connection pooler, the answer is about
+// the pooler's machine, because the server sees only the pooler's address.
 func (s *Store) IsElsewhere(ctx context.Context) (isElsewhere bool, err error) {
 	err = s.get(ctx, &isElsewhere, sqlIsElsewhere)
 	return isElsewhere, err

@@ -21,40 +21,45 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The timeouts of a session. Each is shorter than the next, so that the server gives up first and
-// reports why.
+// Timeouts for a database session. The server enforces lockTimeout and statementTimeout. They are shorter than the
+// client's readTimeout, so that the server gives up first and can report why. During a schema migration,
+// migrationTimeout replaces readTimeout.
 const (
 	lockTimeout      = 2 * time.Second
 	statementTimeout = 10 * time.Second
-	readTimeout      = 15 * time.Second // without a byte from the server
+	readTimeout      = 15 * time.Second // longest wait for the next byte from the server
 	migrationTimeout = 10 * time.Minute
 )
 
-// The timeouts of Citus.
+// Timeouts that apply only on Citus.
 const (
-	workerTimeout       = 3 * time.Second // for a worker to tell its settings
+	workerTimeout       = 3 * time.Second // for a worker to answer a health check
 	distributionTimeout = 24 * time.Hour  // for copying a table to the workers
 )
 
-// connector opens connections that work around two hazards of lib/pq. The driver treats an EOF as
-// if the statement had not been sent, so database/sql executes it a second time. And it waits for
-// ever on a network that drops packets.
+// connector is the [driver.Connector] for the store's connection pool. It obtains, sets up and checks each new
+// connection.
+//
+// It wraps the network connections of lib/pq to avoid two hazards. First, the driver would wait for ever on a network
+// that drops packets. Second, it treats an EOF as if the statement had not been sent, so database/sql would execute the
+// statement twice.
 type connector struct {
-	// hosts are those of a URL, among which primary chooses. For a pool, the only one is its lender, and primary
-	// is nil.
+	// hosts lists the servers in Config.URL, and primary chooses among them. If the store borrows its connections from
+	// Config.DB instead, hosts has one element, which stands for that pool, and primary is nil.
 	hosts   []host
 	primary *primary
-	setup   string // sent once on every new connection
-	// prepares lets its connections prepare statements; see [preparingConn].
+	setup   string // SQL to run once on every new connection
+	// prepares enables prepared statements; see [preparingConn].
 	prepares bool
-	// check, if not nil, vets each new connection.
+	// check, if not nil, is called for each new connection. An error rejects the connection.
 	check func(ctx context.Context, c driver.QueryerContext) error
-	// unconfirmed counts the commits of its connections that no standby has confirmed; see noteWarning.
+	// unconfirmed counts the commits that succeeded without confirmation from the synchronous standby; see noteWarning.
 	unconfirmed atomic.Int64
 }
 
-// connector returns a connector for the pool or the URL of a configuration. timeout is as for
-// newConnector, and applies only to a URL.
+// connector returns the source of new connections for the store's pool. If c.DB is set, connections are borrowed from
+// that existing pool. Otherwise they are opened from c.URL, and fail if the server sends nothing for longer than the
+// timeout.
 func (c Config) connector(timeout time.Duration) (*connector, error) {
 	if c.DB != nil {
 		onlyHost := host{connector: lender{pool: c.DB}}
@@ -65,13 +70,14 @@ func (c Config) connector(timeout time.Duration) (*connector, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.primary != nil { // the store has chosen a host already
+	if c.primary != nil { // reuse the store's choice of host
 		ofURL.primary = c.primary
 	}
 	return ofURL, nil
 }
 
-// newConnector returns a connector whose reads time out after timeout.
+// newConnector returns a connector for a postgres:// URL. Its connections fail if the server sends nothing for longer
+// than timeout. If setup is not empty, it is SQL to run on each new connection.
 func newConnector(rawURL string, timeout time.Duration, setup string) (*connector, error) {
 	dsn, err := completeURL(rawURL)
 	if err != nil {
@@ -86,13 +92,16 @@ func newConnector(rawURL string, timeout time.Duration, setup string) (*connecto
 
 var errNotPostgresURL = fmt.Errorf("%w: the database address must start with postgres://", store.ErrInvalid)
 
-// completeURL adds the parameters that every connection needs. sslmode defaults to verify-full if isRemote holds for a
-// host or a hostaddr, and otherwise to disable. Of several hosts, one that accepts writes is taken by default.
+// completeURL returns a postgres:// URL with the connection parameters that the store needs. It fails for any other
+// kind of URL.
+//
+// The sslmode parameter defaults to verify-full if any host may be another machine, and otherwise to disable. If the
+// URL lists several hosts, the default is to use a host that accepts writes.
 func completeURL(rawURL string) (string, error) {
 	rawURL, listedHosts, listedPorts := cutHostList(rawURL)
 	parsed, err := url.Parse(rawURL)
 	if err != nil {
-		return "", errNotPostgresURL // err quotes the URL, which may hold a password
+		return "", errNotPostgresURL // hide err: it quotes the URL, which may contain a password
 	}
 	if parsed.Scheme != "postgres" && parsed.Scheme != "postgresql" {
 		return "", errNotPostgresURL
@@ -104,18 +113,18 @@ func completeURL(rawURL string) (string, error) {
 			params.Set(name, value)
 		}
 	}
-	if listedHosts != nil { // the URL had several hosts, which the driver reads only as parameters
+	if listedHosts != nil { // the driver accepts several hosts only as parameters
 		setDefault("host", strings.Join(listedHosts, ","))
 		setDefault("port", strings.Join(listedPorts, ","))
 	}
 
-	// What the URL leaves out, the driver takes from the environment. It dials hostaddr, if there is one.
+	// Find the hosts as the driver does. It falls back on the environment, and dials hostaddr if that is set.
 	hosts := strings.Split(cmp.Or(params.Get("host"), parsed.Hostname(), os.Getenv("PGHOST")), ",")
 	addresses := strings.Split(cmp.Or(params.Get("hostaddr"), os.Getenv("PGHOSTADDR")), ",")
-	if len(hosts) > 1 { // a server and its standbys, of which only the primary can serve the store
+	if len(hosts) > 1 { // a primary and its standbys; only the primary can serve the store
 		setDefault("target_session_attrs", "read-write")
 	}
-	// What crosses a network needs encryption. A server on this machine should work without a certificate.
+	// Require TLS across a network, but let a server on this machine work without a certificate.
 	if slices.ContainsFunc(hosts, isRemote) || slices.ContainsFunc(addresses, isRemote) {
 		setDefault("sslmode", "verify-full")
 	} else {
@@ -124,8 +133,9 @@ func completeURL(rawURL string) (string, error) {
 	setDefault("connect_timeout", "5")
 	setDefault("application_name", "motcua")
 
-	// These two replace the URL's own values. Without binary_parameters, a statement with arguments takes two round
-	// trips, between which a pooler may switch the connection. The check of the settings refuses any time zone but UTC.
+	// Override these two parameters even if the URL sets them. Without binary_parameters, a statement with arguments
+	// takes two round trips, and a connection pooler may send them over different connections. The time zone must be
+	// UTC, because the store refuses to run with any other.
 	params.Set("binary_parameters", "yes")
 	params.Set("timezone", "UTC")
 
@@ -133,11 +143,15 @@ func completeURL(rawURL string) (string, error) {
 	return parsed.String(), nil
 }
 
-// hostList matches a URL with several hosts. Its groups are what precedes the hosts, the hosts, and what follows them.
+// hostList matches a URL with several hosts, such as postgres://user@db1,db2/name. Its three groups are the text before
+// the hosts, the comma-separated hosts, and the text after them.
 var hostList = regexp.MustCompile(`^([^/]*//(?:[^/?]*@)?)([^/?@]*,[^/?@]*)([/?].*|)$`)
 
-// cutHostList takes several hosts out of a URL, because the driver reads them only as parameters. It
-// returns any other URL as it is.
+// cutHostList removes a comma-separated list of hosts from a URL, and returns the hosts and ports separately. The
+// driver accepts such a list only in query parameters. A URL without a list is returned unchanged, with nil slices.
+//
+// For example, "postgres://u@db1,db2:6432/x" gives "postgres://u@/x", the hosts db1 and db2, and the ports 5432 (the
+// default) and 6432.
 func cutHostList(rawURL string) (rest string, hosts, ports []string) {
 	match := hostList.FindStringSubmatch(rawURL)
 	if match == nil {
@@ -149,7 +163,7 @@ func cutHostList(rawURL string) (rest string, hosts, ports []string) {
 
 	for address := range strings.SplitSeq(addresses, ",") {
 		host, port, err := net.SplitHostPort(address)
-		if err != nil { // it has no port, but may have the brackets of IPv6
+		if err != nil { // no port; strip the brackets of an IPv6 address
 			host = strings.Trim(address, "[]")
 		}
 		hosts = append(hosts, host)
@@ -158,7 +172,8 @@ func cutHostList(rawURL string) (rest string, hosts, ports []string) {
 	return before + "/" + strings.TrimPrefix(after, "/"), hosts, ports
 }
 
-// isRemote reports whether a host may be another machine.
+// isRemote reports whether a database host may be another machine. It is false for "", "localhost", a loopback address
+// and the path of a Unix socket.
 func isRemote(host string) bool {
 	isUnixSocket := strings.HasPrefix(host, "/")
 	if host == "" || host == "localhost" || isUnixSocket {
@@ -167,10 +182,10 @@ func isRemote(host string) bool {
 	return !net.ParseIP(host).IsLoopback()
 }
 
-// Connect implements [driver.Connector].
+// Connect implements [driver.Connector]. It returns a new connection that has been set up and checked.
 func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
-	// preparingConn needs the socket to detect a pooler. The driver does not expose it, so the dialer hands it over
-	// through the context.
+	// preparingConn needs the socket to detect a pooler. The driver does not expose the socket, so the dialer passes it
+	// back through the context.
 	var socket net.Conn
 	conn, server, err := c.dial(context.WithValue(ctx, socketKey{}, &socket))
 	if err != nil {
@@ -181,7 +196,7 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 		return nil, err
 	}
 
-	// A connection that is borrowed from Config.DB was not opened by the dialer, and may be of another driver.
+	// There is no socket if the connection was borrowed from Config.DB. Such a connection may belong to another driver.
 	if socket == nil {
 		return conn, nil
 	}
@@ -196,7 +211,8 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 	}, nil
 }
 
-// dial borrows a connection from the pool, or opens one to the primary.
+// dial opens a connection to the primary server, and also returns that server's identity. If the store uses Config.DB,
+// dial borrows a connection from that pool instead, and the identity is zero.
 func (c *connector) dial(ctx context.Context) (driver.Conn, instance, error) {
 	if c.primary != nil {
 		return c.primary.connect(ctx, c.hosts)
@@ -205,18 +221,24 @@ func (c *connector) dial(ctx context.Context) (driver.Conn, instance, error) {
 	return conn, instance{}, err
 }
 
-// noteWarning counts the warning with which a commit succeeds if somebody cancels its wait for a standby. It has no
-// code of its own, and its text may be translated. A coordinator of Citus passes on only the text.
+// noteWarning is the notice handler for the connector's connections. If somebody cancels a commit's wait for the
+// synchronous standby, PostgreSQL reports success and only sends a warning. noteWarning counts these warnings in
+// c.unconfirmed, so that the store can report such a write as failed.
+//
+// The warning has no SQLSTATE of its own, and its text may be translated, so it is recognised by the routine that
+// raised it. The text is checked too, because a Citus coordinator passes on only the text.
 func (c *connector) noteWarning(warning *pq.Error) {
 	if warning.Routine == "SyncRepWaitForLSN" || strings.Contains(warning.Message, "synchronous replication") {
 		c.unconfirmed.Add(1)
 	}
 }
 
-// socketKey is the context key of a *net.Conn, in which the dialer leaves what it has opened last.
+// socketKey is the context key for a *net.Conn in which [dialer] stores the socket that it opened last.
 type socketKey struct{}
 
-// initialise sets up and checks a new connection.
+// initialise prepares a new connection for use. It runs the SQL in c.setup, which sets the session's role and timeouts.
+// It then calls c.check, which can reject the connection, for example if the server's settings are unsafe. Either step
+// is skipped if its field is not set.
 func (c *connector) initialise(ctx context.Context, conn driver.Conn) error {
 	if c.setup != "" {
 		if _, err := conn.(driver.ExecerContext).ExecContext(ctx, c.setup, nil); err != nil {
@@ -232,7 +254,7 @@ func (c *connector) initialise(ctx context.Context, conn driver.Conn) error {
 // Driver implements [driver.Connector].
 func (c *connector) Driver() driver.Driver { return c.hosts[0].connector.Driver() }
 
-// dialer opens a deadlineConn.
+// dialer opens network connections for lib/pq, and wraps each in a [deadlineConn] with the given timeout.
 type dialer struct{ timeout time.Duration }
 
 // Dial implements [pq.Dialer].
@@ -247,7 +269,8 @@ func (d dialer) DialTimeout(network, address string, timeout time.Duration) (net
 	return d.DialContext(ctx, network, address)
 }
 
-// DialContext implements [pq.DialerContext].
+// DialContext implements [pq.DialerContext]. If ctx has a socketKey value, DialContext also stores the new socket
+// there, because the driver does not expose it.
 func (d dialer) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	var inner net.Dialer
 	conn, err := inner.DialContext(ctx, network, address)
@@ -261,14 +284,14 @@ func (d dialer) DialContext(ctx context.Context, network, address string) (net.C
 	return &deadlineConn{Conn: conn, timeout: d.timeout}, nil
 }
 
-// deadlineConn is a connection that fails if the server sends nothing for longer than timeout. It turns
-// an EOF into an ordinary network error.
+// deadlineConn is a network connection that fails if the server sends nothing for longer than timeout. It also reports
+// an EOF as an ordinary network error, so that database/sql does not send the statement again.
 type deadlineConn struct {
 	net.Conn
 	timeout time.Duration
 }
 
-// Write also sets the deadline for reading the server's answer.
+// Write sends p. It first resets the deadline, both for this write and for reading the server's response.
 func (c *deadlineConn) Write(p []byte) (int, error) {
 	if err := c.SetDeadline(time.Now().Add(c.timeout)); err != nil {
 		return 0, err
@@ -279,7 +302,7 @@ func (c *deadlineConn) Write(p []byte) (int, error) {
 func (c *deadlineConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if errors.Is(err, io.EOF) {
-		// After an EOF, the statement would be sent again, although the server may have executed it.
+		// Hide the EOF, because database/sql would resend a statement that the server may already have executed.
 		return n, &net.OpError{Op: "read", Net: "tcp", Addr: c.RemoteAddr(), Err: io.ErrUnexpectedEOF}
 	}
 	if err != nil {

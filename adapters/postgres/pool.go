@@ -21,15 +21,17 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// spareConns is how many connections the store may need beside its pool: to migrate, to restore, or
-// to reconnect after the server was restarted or replaced.
+// spareConns is how many connections the store may need in addition to Config.Conns. They are used to migrate the
+// schema, to restore a backup, or to recover after the server was restarted or replaced.
 const spareConns = 2
 
-// borrowTimeout bounds the wait for a connection of a program's pool. If that pool is smaller than Config.Conns, the
-// store may itself hold all its connections, and would wait until they expire.
+// borrowTimeout limits the wait for a connection from the caller's pool, Config.DB. If that pool is smaller than
+// Config.Conns, the store may already hold all of its connections. Without a timeout, the store would wait until one of
+// them expired.
 const borrowTimeout = 5 * time.Second
 
-// checkPool returns an ErrInvalid if the store cannot work with Config.DB.
+// checkPool validates a configuration in which DB is set. It returns an ErrInvalid if URL is also set, or if DB allows
+// too few connections.
 func (c Config) checkPool() error {
 	if c.URL != "" {
 		return fmt.Errorf("%w: set either Config.URL or Config.DB", store.ErrInvalid)
@@ -43,7 +45,8 @@ func (c Config) checkPool() error {
 	return nil
 }
 
-// defaultConns returns the size of the store's pool if Config.Conns is 0.
+// defaultConns returns the maximum number of connections for a store whose Config.Conns is not set. This is 16, unless
+// the store borrows its connections from an existing pool, c.DB. The store then takes at most half of that pool.
 func (c Config) defaultConns() int {
 	const most = 16
 	if c.DB == nil {
@@ -53,15 +56,17 @@ func (c Config) defaultConns() int {
 		return min(most, limit/2)
 	}
 
-	// Behind another driver there may be a pgxpool, whose limit is hidden and at least 4 by default.
+	// With the pgx driver, c.DB may wrap a pgxpool, whose limit is not visible here. That limit is at least 4 by
+	// default, so take half of 4.
 	if _, isPQ := c.DB.Driver().(*pq.Driver); !isPQ {
 		return 2
 	}
 	return most
 }
 
-// warnOfSearchPath logs a warning if a table that the program creates without naming a schema would be put into the
-// store's. PostgreSQL does that by default for a role that is named like a schema.
+// warnOfSearchPath logs a warning if tables created through the caller's pool, c.DB, would go into the store's schema
+// "motcua" by default. This usually happens when the database role is also named motcua, because PostgreSQL's default
+// search path starts with the role's name.
 func (c Config) warnOfSearchPath(ctx context.Context) {
 	if c.DB == nil {
 		return
@@ -69,34 +74,39 @@ func (c Config) warnOfSearchPath(ctx context.Context) {
 
 	var createsInOurSchema bool
 	if err := c.DB.QueryRowContext(ctx, sqlCreatesInSchema).Scan(&createsInOurSchema); err != nil {
-		return // the store works without this advice
+		return // the warning is only advice
 	}
 	if createsInOurSchema {
 		slog.WarnContext(ctx, "tables that this program creates without naming a schema go into the schema motcua; set the search_path of its role or pool to public")
 	}
 }
 
-// lender is a connector that takes its connections out of a program's own pool. So they are made with
-// that program's credentials and count against its limit, and the store treats them like any others.
+// lender is a [driver.Connector] that borrows its connections from the caller's pool, Config.DB. The connections
+// therefore use that pool's credentials and count against its limit. The store can then pool them like connections that
+// it opened itself.
 type lender struct{ pool *sql.DB }
 
 // Driver implements [driver.Connector].
 func (l lender) Driver() driver.Driver { return l.pool.Driver() }
 
-// Connect implements [driver.Connector]. Package sql lends a driver's connection only for the time of
-// a call, so a goroutine stays in that call until the connection is closed.
+// Connect implements [driver.Connector]. It borrows a connection from l.pool, and holds it until the returned
+// connection is closed. It fails if no connection is available within borrowTimeout.
+//
+// Package sql exposes a driver's connection only during a call of [sql.Conn.Raw], so a goroutine stays inside that call
+// for the whole time.
 func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 	limited, cancel := context.WithTimeout(ctx, borrowTimeout)
 	defer cancel()
 	conn, err := l.pool.Conn(limited)
 	if err != nil {
-		// If only borrowTimeout has passed, the program's pool may be too small, which err does not say.
+		// If only borrowTimeout has expired, the pool may be too small. Say so, because err does not.
 		isExhausted := limited.Err() != nil && ctx.Err() == nil
 		if !isExhausted {
 			return nil, err
 		}
 
-		// isLost is true of this error, so the store gives its idle connections back.
+		// isLost takes this error for a broken connection, which makes the store hand its idle connections back to the
+		// pool.
 		return nil, fmt.Errorf(
 			"%w: Config.DB gave no connection within %s; if the server is up, let that pool have at least Config.Conns + %d connections, or lower Config.Conns",
 			store.ErrUnavailable, borrowTimeout, spareConns)
@@ -111,10 +121,10 @@ func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 	}()
 
 	select {
-	case err := <-ended: // the loan failed before it began
+	case err := <-ended: // lendUntilClosed failed before sending the connection
 		return nil, err
 	case borrowed := <-lent:
-		// The program's session may have any time zone, and the check of the server's settings refuses all but UTC.
+		// Switch to UTC, because the store's settings check refuses any other time zone.
 		if _, err := borrowed.ExecContext(ctx, "set timezone = 'UTC'", nil); err != nil {
 			return nil, errors.Join(err, borrowed.Close())
 		}
@@ -122,10 +132,14 @@ func (l lender) Connect(ctx context.Context) (driver.Conn, error) {
 	}
 }
 
-// lendUntilClosed wraps a driver's connection, sends it on lent, and waits until the store closes it. The caller
-// reports on ended when the program's pool has the connection back. Once the session has been used, the error is an
-// ErrBadConn, so that the pool closes the connection. The program could otherwise get a session that is broken, or
-// that still has the store's role and settings.
+// lendUntilClosed lets the store use a connection from the embedding program's pool, Config.DB. It runs inside
+// [sql.Conn.Raw], because the driver's connection is valid only during that call. It sends a wrapper of the connection
+// on the lent channel, and blocks until the store closes the wrapper. The caller must send on the ended channel once
+// the connection is back in its pool.
+//
+// Once the connection has been used, lendUntilClosed returns ErrBadConn even if nothing went wrong. This makes the pool
+// discard the connection. The pool's other users could otherwise get a session that is broken, or that still has the
+// store's role and settings.
 func lendUntilClosed(ctx context.Context, raw any, lent chan<- *borrowedConn, ended <-chan error) error {
 	inner, ok := raw.(usableConn)
 	if !ok {
@@ -143,16 +157,16 @@ func lendUntilClosed(ctx context.Context, raw any, lent chan<- *borrowedConn, en
 	lent <- conn
 	<-returned
 
-	// Restore the settings although the pool closes the connection, because the driver may keep the session in a
+	// Restore the settings even though the pool will close the connection, because the driver may keep the session in a
 	// pool of its own, as pgxpool does.
 	restoreCtx, cancel := context.WithTimeout(context.Background(), lockTimeout)
 	defer cancel()
 	names := slices.Collect(maps.Keys(settings))
-	_, _ = conn.ExecContext(restoreCtx, conn.setAsLent(false, names...), nil) // a failure cannot be remedied
+	_, _ = conn.ExecContext(restoreCtx, conn.setAsLent(false, names...), nil) // best effort
 	return driver.ErrBadConn
 }
 
-// usableConn is what the store uses of a connection of lib/pq or pgx.
+// usableConn lists the interfaces that the store needs from a driver's connection. Both lib/pq and pgx implement them.
 type usableConn interface {
 	driver.Conn
 	driver.ConnBeginTx
@@ -163,22 +177,25 @@ type usableConn interface {
 	driver.SessionResetter
 }
 
-// isValid reports whether a connection may be used again. A driver need not be able to tell.
+// isValid reports whether a connection may be reused. It returns true if the driver does not implement
+// [driver.Validator].
 func isValid(c usableConn) bool {
 	v, ok := c.(driver.Validator)
 	return !ok || v.IsValid()
 }
 
-// borrowedConn is a connection of a program's own pool.
+// borrowedConn is a connection that the store has borrowed from the caller's pool, Config.DB. Closing it returns the
+// connection to that pool.
 type borrowedConn struct {
 	usableConn
-	lentWith facts           // the settings that the store changes or restores, as the program had them
-	isAtomic bool            // it has begun the transaction of [Store.Atomically]
+	lentWith facts           // the session's original settings, which Close restores
+	isAtomic bool            // the transaction of [Store.Atomically] has begun on this connection
 	returned chan<- struct{} // closed when the store is done with the connection
-	ended    <-chan error    // receives when the program's pool has the connection back
+	ended    <-chan error    // receives a value once the connection is back in Config.DB
 }
 
-// Close implements [driver.Conn]. It gives the connection back, and waits for that unless the network is unresponsive.
+// Close implements [driver.Conn]. It returns the borrowed connection to Config.DB. It waits at most lockTimeout for
+// that to finish, in case the network is unresponsive.
 func (c *borrowedConn) Close() error {
 	close(c.returned)
 	select {
@@ -191,7 +208,8 @@ func (c *borrowedConn) Close() error {
 // IsValid implements [driver.Validator].
 func (c *borrowedConn) IsValid() bool { return isValid(c.usableConn) }
 
-// ResetSession implements [driver.SessionResetter]. pgx would discard a connection with an open transaction.
+// ResetSession implements [driver.SessionResetter]. It does nothing once [Store.Atomically] has begun its transaction,
+// because pgx would discard a connection that has an open transaction.
 func (c *borrowedConn) ResetSession(ctx context.Context) error {
 	if c.isAtomic {
 		return nil
@@ -199,8 +217,8 @@ func (c *borrowedConn) ResetSession(ctx context.Context) error {
 	return c.usableConn.ResetSession(ctx)
 }
 
-// setAsLent returns the statements that give settings the values that the program had. If isLocal, they last for the
-// transaction.
+// setAsLent returns SQL that resets the named session settings to the values that they had when the store borrowed the
+// connection. If isLocal is true, the reset lasts only until the end of the current transaction.
 func (c *borrowedConn) setAsLent(isLocal bool, names ...string) string {
 	var statements strings.Builder
 	for _, name := range names {
@@ -209,8 +227,8 @@ func (c *borrowedConn) setAsLent(isLocal bool, names ...string) string {
 	return statements.String()
 }
 
-// CheckNamedValue implements [driver.NamedValueChecker]. It turns into text what the store sends in
-// binary, because the pool may have been opened without binary_parameters.
+// CheckNamedValue implements [driver.NamedValueChecker]. It converts the store's binary arguments (arrays and UUIDs) to
+// text, because the pool that the connection was borrowed from may have been opened without binary_parameters.
 func (c *borrowedConn) CheckNamedValue(arg *driver.NamedValue) error {
 	switch v := arg.Value.(type) {
 	case encodedArray:
@@ -240,8 +258,9 @@ func (c *borrowedConn) QueryContext(ctx context.Context, query string, args []dr
 	return rows, neverRepeated(err)
 }
 
-// neverRepeated replaces the error on which package sql sends a statement again. The driver also gives
-// it for a statement that the server may have executed; see [connector].
+// neverRepeated replaces [driver.ErrBadConn] with an ordinary network error, and returns any other error unchanged.
+// Package sql resends a statement after ErrBadConn. That is unsafe, because lib/pq also returns ErrBadConn for a
+// statement that the server may have executed.
 func neverRepeated(err error) error {
 	if errors.Is(err, driver.ErrBadConn) {
 		return &net.OpError{Op: "read", Net: "tcp", Err: io.ErrUnexpectedEOF}

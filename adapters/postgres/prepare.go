@@ -13,27 +13,27 @@ import (
 )
 
 const (
-	// prepareAfter is how often a connection sends a statement as text, within one planLife, before it
-	// prepares it. So a quiet connection never pays the extra round trips.
+	// prepareAfter is how many times a connection sends a statement unprepared, within one planLife, before preparing
+	// it. A quiet connection therefore never pays for the extra round trips.
 	prepareAfter = 8
-	// planLife is how long a statement stays prepared. The server keeps a plan until the table is
-	// next analysed, and one that suits a small table could ruin a table that grows fast.
+	// planLife is how long a connection uses its prepared statements before discarding them. The server keeps a plan
+	// until the table is next analysed, and a plan made for a small table can be very slow once the table has grown.
 	planLife = 5 * time.Second
 )
 
-// mayPrepare reports whether one plan of a statement suits all its parameters: it calls a function, or
-// reads by a key.
+// mayPrepare reports whether a statement is safe to prepare, because one query plan suits all its parameter values.
+// That is true of calls to the store's SQL functions, and of lookups by key.
 func mayPrepare(statement string) bool {
 	return strings.HasPrefix(statement, "select motcua.") || slices.Contains(lookups, statement)
 }
 
 var lookups = append([]string{sqlRows, sqlMixedRows, sqlItemAndTables, sqlOneDistrict}, sqlstore.Lookups...)
 
-// preparingConn is a connection that prepares the statements which it sends often, so that the server
-// need not parse and plan each call.
+// preparingConn is a connection that automatically prepares frequently used statements, so that the server does not
+// have to parse and plan them each time.
 //
-// It does so only if it ends at the server itself. The driver names statements by number, so behind a
-// pooler a name could stand for another client's statement.
+// It prepares statements only if it is connected directly to the server. lib/pq names prepared statements by number, so
+// behind a connection pooler a name could refer to another client's statement.
 type preparingConn struct {
 	usableConn
 	connector *connector
@@ -41,14 +41,15 @@ type preparingConn struct {
 	server    instance
 
 	route      route
-	since      time.Time // when statements were last closed
+	since      time.Time // when the statements map was last cleared
 	statements map[string]*statement
 }
 
 // IsValid implements [driver.Validator].
 func (c *preparingConn) IsValid() bool { return isValid(c.usableConn) }
 
-// ResetSession implements [driver.SessionResetter]. It discards a connection to a server that is no longer the primary.
+// ResetSession implements [driver.SessionResetter]. It returns ErrBadConn if the connection's server is no longer the
+// primary, so that the pool discards the connection.
 func (c *preparingConn) ResetSession(ctx context.Context) error {
 	if !c.connector.primary.allows(c.server) {
 		return driver.ErrBadConn
@@ -56,7 +57,7 @@ func (c *preparingConn) ResetSession(ctx context.Context) error {
 	return c.usableConn.ResetSession(ctx)
 }
 
-// route says whether a connection ends at the server itself.
+// route says whether a connection goes directly to the database server, or may go through a connection pooler.
 type route uint8
 
 const (
@@ -65,13 +66,14 @@ const (
 	indirect // there may be a pooler in between
 )
 
-// statement is how a connection has used a statement in the current planLife.
+// statement tracks one connection's use of one SQL statement during the current planLife.
 type statement struct {
 	uses     int
-	prepared driver.Stmt // nil while it is sent as text
+	prepared driver.Stmt // nil until the statement has been prepared
 }
 
-// QueryContext implements [driver.QueryerContext].
+// QueryContext implements [driver.QueryerContext]. It uses a prepared statement if the connection runs the query
+// frequently.
 func (c *preparingConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
 	prepared, err := c.preparedIfFrequent(ctx, query)
 	if err != nil {
@@ -83,16 +85,16 @@ func (c *preparingConn) QueryContext(ctx context.Context, query string, args []d
 	return prepared.(driver.StmtQueryContext).QueryContext(ctx, args)
 }
 
-// preparedIfFrequent counts a use of a query, and returns its prepared statement. It returns nil if the query is to
-// be sent as text.
+// preparedIfFrequent records one use of a query, and returns a prepared statement for it once it has been used more
+// than prepareAfter times within planLife. It returns nil if the caller should send the query unprepared. That is the
+// case if the query is still rare, or if preparing it would be unsafe, as behind a connection pooler.
 func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (driver.Stmt, error) {
-	// The connector does not prepare while the store is opening the schema, nor on Citus, which plans each call anew.
-	// On an indirect route a pooler could mix up the statements of its clients, and one plan does not suit every query.
+	// Preparing is turned off while the store opens the schema, and on Citus, which plans every call anyway.
 	if !c.connector.prepares || c.route == indirect || !mayPrepare(query) {
 		return nil, nil
 	}
 
-	// Start afresh from time to time, because a plan that was made for a small table may no longer suit it.
+	// Discard the statements periodically, because a plan made for a small table may no longer suit that table.
 	if now := time.Now(); now.Sub(c.since) > planLife {
 		if err := c.closeStatements(); err != nil {
 			return nil, err
@@ -113,7 +115,7 @@ func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (d
 		return nil, nil
 	}
 
-	// Finding the route costs a round trip, so it waits until a statement is worth preparing.
+	// Detecting a pooler costs a round trip, so put it off until a statement is worth preparing.
 	if c.route == unknownRoute {
 		found, err := c.findRoute(ctx)
 		if err != nil {
@@ -133,7 +135,7 @@ func (c *preparingConn) preparedIfFrequent(ctx context.Context, query string) (d
 	return prepared, nil
 }
 
-// closeStatements closes the prepared statements, and resets the counts of all.
+// closeStatements closes the connection's prepared statements, and forgets how often each query has been used.
 func (c *preparingConn) closeStatements() error {
 	for query, usage := range c.statements {
 		delete(c.statements, query)
@@ -147,8 +149,10 @@ func (c *preparingConn) closeStatements() error {
 	return nil
 }
 
-// findRoute asks the server for both ends of its connection. If they are those of the socket, nothing
-// stands between. A Unix socket has no such ends, and counts as indirect.
+// findRoute detects whether a connection pooler may sit between the client and the server, in which case prepared
+// statements are unsafe. It asks the server for the addresses of both ends of the connection. If the client's socket
+// has the same addresses, the route is direct. Otherwise it is indirect, as it is for a Unix socket, which has no
+// addresses to compare.
 func (c *preparingConn) findRoute(ctx context.Context) (route, error) {
 	ends, err := readFacts(ctx, c.usableConn, sqlEnds)
 	if err != nil {
@@ -160,7 +164,8 @@ func (c *preparingConn) findRoute(ctx context.Context) (route, error) {
 	return indirect, nil
 }
 
-// isAddress reports whether an IP address and a port, with a space between, are those of a TCP socket.
+// isAddress reports whether text names the given TCP address. The text is an IP address and a port separated by a
+// space, such as "10.0.0.1 5432". The result is false for any other kind of address.
 func isAddress(text string, address net.Addr) bool {
 	own, isTCP := address.(*net.TCPAddr)
 	if !isTCP {

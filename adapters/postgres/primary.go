@@ -18,22 +18,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Every promotion increases PostgreSQL's timeline. An old primary that boots again accepts writes on an earlier one,
-// and using it would fork the history. So a store uses the host with the latest timeline, and never goes back.
+// This file chooses the primary among the hosts in Config.URL. PostgreSQL increases its timeline number whenever a
+// standby is promoted. If the old primary boots again, it accepts writes on the earlier timeline, and using it would
+// fork the history. A store therefore uses the host with the latest timeline, and never returns to an earlier timeline.
 
-// straggleTimeout is how long the other hosts may take once an acceptable one has answered.
+// straggleTimeout is how long the search for the primary waits for the remaining hosts, after a usable host has
+// responded.
 const straggleTimeout = 2 * time.Second
 
 var errNoPrimary = fmt.Errorf("%w: cannot identify a single most recent primary among the hosts", store.ErrUnavailable)
 
-// host is one of the hosts of a URL.
+// host is a database server to which the store can connect. Its name is used only in error messages.
 type host struct {
 	name      string
 	connector driver.Connector
 }
 
-// splitHosts returns the hosts of a complete URL. If the URL does not ask for a primary, the driver chooses among them,
-// and they count as one.
+// splitHosts splits a database URL that lists several servers into one host per server. The store can then ask each
+// server whether it is the current primary. The dsn parameter is a URL from completeURL. The timeout limits how long a
+// connection waits for data from the server.
+//
+// If splitting is unnecessary or impossible, the result is a single host with the whole URL.
 func splitHosts(dsn string, timeout time.Duration) ([]host, error) {
 	parsed, err := url.Parse(dsn)
 	if err != nil {
@@ -43,12 +48,14 @@ func splitHosts(dsn string, timeout time.Duration) ([]host, error) {
 	names := strings.Split(params.Get("host"), ",")
 	ports := strings.Split(params.Get("port"), ",")
 
-	// Timelines are compared only to find the primary among several hosts. With hostaddr, the driver connects to that
-	// address and not to the name, so the names cannot be split.
+	// Splitting is needed only to find the primary among several hosts. It is impossible with hostaddr, because the
+	// driver then connects to that address and ignores the name. If the URL is not split, the driver chooses the
+	// server.
 	wanted := params.Get("target_session_attrs")
 	wantsPrimary := wanted == "read-write" || wanted == "primary"
 	if len(names) == 1 || !wantsPrimary || params.Has("hostaddr") {
-		// The name is for messages. A URL normally gives it in only one of the two places.
+		// The name is only for error messages. A URL gives its host either before the path or as a parameter, so join
+		// both.
 		only, err := newHost(parsed.Host+params.Get("host"), dsn, timeout)
 		if err != nil {
 			return nil, err
@@ -59,12 +66,12 @@ func splitHosts(dsn string, timeout time.Duration) ([]host, error) {
 		return nil, fmt.Errorf("there are %d hosts, but %d ports", len(names), len(ports))
 	}
 
-	// Each host gets a URL of its own, so that it can be asked for its timeline.
+	// Give each host its own URL, so that it can be asked for its timeline.
 	var hosts []host
 	for i, name := range names {
 		params.Set("host", name)
 		port := ports[i%len(ports)] // a single port applies to all hosts
-		if port == "" {             // the parameters give this host no port, so the choice is left to the driver
+		if port == "" {             // no port is given, so use the driver's default
 			params.Del("port")
 		} else {
 			params.Set("port", port)
@@ -90,14 +97,17 @@ func newHost(name, dsn string, timeout time.Duration) (host, error) {
 	return host{name: name, connector: connector}, nil
 }
 
-// instance is one run of a server on one timeline. It is zero for a standby, and if the role may not ask.
+// instance identifies one run of a PostgreSQL primary server, so that the store can notice a restart or a failover. The
+// zero value means that the identity is unknown: the server is a standby, or the database role may not query these
+// values.
 type instance struct {
-	system   string // the identifier of the cluster, which a primary shares with its standbys
-	started  string // when the server's process began
+	system   string // the cluster's system identifier, which a primary shares with its standbys
+	started  string // when the server process started
 	timeline uint64
 }
 
-// connect opens a connection, and returns the instance that it leads to.
+// connect opens a connection to h, and also returns the identity of the server that answered. The identity is zero if
+// the server is a standby, or if the database role may not query it.
 func (h host) connect(ctx context.Context) (driver.Conn, instance, error) {
 	conn, err := h.connector.Connect(ctx)
 	if err != nil {
@@ -105,8 +115,8 @@ func (h host) connect(ctx context.Context) (driver.Conn, instance, error) {
 	}
 
 	reported, err := readFacts(ctx, conn.(driver.QueryerContext), sqlInstance)
-	// An administrator can revoke the functions that sqlInstance calls, such as pg_control_system. The role then still
-	// gets its connection, but the instance is unknown, and cannot be compared.
+	// An administrator may have revoked a function that sqlInstance calls, such as pg_control_system. Use the
+	// connection anyway, and treat the server's identity as unknown.
 	if hasState(err, stateInsufficientPrivilege) {
 		return conn, instance{}, nil
 	}
@@ -122,30 +132,35 @@ func (h host) connect(ctx context.Context) (driver.Conn, instance, error) {
 	return conn, instance{system: reported["system"], started: reported["started"], timeline: timeline}, nil
 }
 
-// hostReply is what a host has said about itself.
+// hostReply is the result of asking a host for its identity and timeline. The instance is zero if err is set.
 type hostReply struct {
 	instance
 	err error
 }
 
-// isUnreachable reports whether the host has neither answered nor refused the connection.
+// isUnreachable reports whether the attempt to contact the host timed out. It is false if the host refused the
+// connection.
 func (r hostReply) isUnreachable() bool {
 	failure, ok := errors.AsType[net.Error](r.err)
 	return ok && failure.Timeout()
 }
 
-// primary remembers which host a store uses. All connectors of the store share it.
+// primary tracks which of the hosts in Config.URL is the current primary server. It remembers the latest PostgreSQL
+// timeline that it has seen, so that the store never returns to an old primary after a failover. All connectors of a
+// store share one primary.
 type primary struct {
 	mu     sync.Mutex
-	latest map[string]uint64 // the latest timeline seen, by system
+	latest map[string]uint64 // the latest timeline seen, by cluster (instance.system)
 
-	// host is the index of the chosen host, and instance what it was then. They are valid if isChosen is set.
+	// host is the index of the chosen host, and instance is that host's identity when it was chosen. Both are valid
+	// only if isChosen is true.
 	host     int
 	instance instance
 	isChosen bool
 
-	// contested is a timeline on which two servers have accepted writes, or 0. It stays refused while any host is
-	// unreachable, because writes would otherwise go to whichever of the two answers first.
+	// contested is a timeline on which two servers were seen to accept writes (a split brain), or 0. That timeline is
+	// refused while any host is unreachable, because writes would otherwise go to whichever of the two servers responds
+	// first.
 	contested uint64
 }
 
@@ -157,27 +172,30 @@ func (p *primary) chosen() (host int, _ instance, isChosen bool) {
 	return p.host, p.instance, p.isChosen
 }
 
-// allows reports whether a connection to an instance may still be used.
+// allows reports whether a connection to the given server may still be used, because that server is the chosen primary.
+// It returns false if no primary is chosen.
 func (p *primary) allows(server instance) bool {
 	_, chosen, isChosen := p.chosen()
 	if !isChosen {
 		return false
 	}
 
-	// A zero instance is unknown, so it cannot be shown to differ.
+	// Allow the connection if either identity is unknown (zero), because the two cannot be compared.
 	isUnknown := server == instance{} || chosen == instance{}
 	return server == chosen || isUnknown
 }
 
-// isSuperseded reports whether a later timeline of the same cluster has been seen.
+// isSuperseded reports whether the server is an outdated primary, that is, whether a later PostgreSQL timeline has been
+// seen in the same cluster.
 func (p *primary) isSuperseded(server instance) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return server.timeline < p.latest[server.system]
 }
 
-// connect opens a connection to the chosen host. If that host has failed, restarted or changed its timeline, it
-// chooses again.
+// connect opens a connection to the primary server among hosts, and also returns that server's identity. It first tries
+// the previously chosen host. If there is no such host, or it has failed, restarted or changed its timeline, connect
+// asks all hosts and chooses again.
 func (p *primary) connect(ctx context.Context, hosts []host) (driver.Conn, instance, error) {
 	if len(hosts) == 1 {
 		return p.connectToChosen(ctx, hosts)
@@ -196,22 +214,25 @@ func (p *primary) connect(ctx context.Context, hosts []host) (driver.Conn, insta
 	return p.connectToChosen(ctx, hosts)
 }
 
-// connectToChosen opens a connection to the chosen host. With one host, it refuses a server that has gone back to an
-// earlier timeline. With several, it fails if none is chosen any more, or if the instance is known to have changed.
+// connectToChosen opens a connection to the host that was last chosen as the primary server. It fails if that server
+// may have been superseded by a failover.
+//
+// With several hosts, it fails if the server has restarted or changed its PostgreSQL timeline, or if no host is chosen.
+// The caller should then ask all the hosts again. A single host has no rival, so it may restart freely. It is refused
+// only if it has gone back to an earlier timeline.
 func (p *primary) connectToChosen(ctx context.Context, hosts []host) (driver.Conn, instance, error) {
-	index, _, _ := p.chosen() // with one host it is always 0; with several, allows checks below that a choice stands
+	index, _, _ := p.chosen() // 0 for a single host; with several, p.allows checks the choice below
 	conn, server, err := hosts[index].connect(ctx)
 	if err != nil {
 		return nil, instance{}, err
 	}
 
 	if len(hosts) == 1 {
-		// There is no other host to ask, so this reply decides. The host may have restarted, but it must not have
-		// gone back to an earlier timeline.
+		// There is no other host to ask, so choose from this reply alone.
 		err = p.choose(hosts, []hostReply{{instance: server}})
 	} else if !p.allows(server) {
-		// The host has restarted or changed its timeline since it was chosen, or the choice has been withdrawn. Another
-		// host may be the primary by now, so it takes askAll to accept this one.
+		// The server has changed since it was chosen, or the choice has been withdrawn. Only askAll can accept this
+		// host again.
 		err = fmt.Errorf("%w: %s has just changed", errNoPrimary, hosts[index].name)
 	}
 	if err != nil {
@@ -221,7 +242,10 @@ func (p *primary) connectToChosen(ctx context.Context, hosts []host) (driver.Con
 	return conn, server, nil
 }
 
-// askAll asks all hosts at once, and chooses among those that answer in time.
+// askAll finds out which host is the current primary server, and records the choice in p. It asks all hosts
+// concurrently for their PostgreSQL timelines, because the timeline increases at each failover. Once a host that could
+// be the primary has responded, askAll waits at most straggleTimeout for the others. It returns an error if no host
+// qualifies.
 func (p *primary) askAll(ctx context.Context, hosts []host) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -233,12 +257,12 @@ func (p *primary) askAll(ctx context.Context, hosts []host) error {
 	arrivals := make(chan arrival, len(hosts))
 	replies := make([]hostReply, len(hosts))
 	for i, asked := range hosts {
-		replies[i].err = context.DeadlineExceeded // a host is unreachable until it answers
+		replies[i].err = context.DeadlineExceeded // counts as unreachable until it responds
 		go func() { arrivals <- arrival{i, asked.ask(ctx)} }()
 	}
 
-	// The first acceptable host starts the timeout for the others, one of which may still have a later timeline. A host
-	// that has failed or is superseded does not start it, because a slow one may be the only host that can be used.
+	// After the first usable reply, wait a little longer, because another host may have a later timeline. Do not start
+	// that timeout for a failed or outdated host, because a slow host may be the only usable one.
 	var timeout <-chan time.Time
 	for range hosts {
 		select {
@@ -256,9 +280,11 @@ func (p *primary) askAll(ctx context.Context, hosts []host) error {
 	return p.choose(hosts, replies)
 }
 
-// ask connects to a host only to learn its instance.
+// ask probes one host during the search for the current primary server. It opens a temporary connection, and returns
+// the identity of the server that answered, or the connection error.
 func (h host) ask(ctx context.Context) hostReply {
-	// ctx may come from connector.Connect, whose socket this connection must not overwrite.
+	// The dialer stores each new socket under socketKey in ctx, for connector.Connect. Give it a throwaway variable, so
+	// that this temporary socket does not replace the real one.
 	conn, server, err := h.connect(context.WithValue(ctx, socketKey{}, new(net.Conn)))
 	if err != nil {
 		return hostReply{err: err}
@@ -267,9 +293,12 @@ func (h host) ask(ctx context.Context) hostReply {
 	return hostReply{instance: server}
 }
 
-// choose takes the first host that has the latest timeline of its cluster. It takes none if two servers of that cluster
-// have that timeline, or had it earlier and a host is now unreachable. If no host is acceptable and the chosen one did
-// not answer, that one stays chosen, so that a failed attempt to connect does not end the connections that work.
+// choose decides which host is the primary server, and records the choice in p. Each element of replies is the reply of
+// the host with the same index.
+//
+// PostgreSQL starts a new timeline at each failover, so choose picks the first host on the latest timeline that it has
+// ever seen. It returns an error if there is no such host. It also returns an error if two different servers are on
+// that timeline (a split brain), because both would accept writes.
 func (p *primary) choose(hosts []host, replies []hostReply) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -289,8 +318,8 @@ func (p *primary) choose(hosts []host, replies []hostReply) error {
 			continue
 		}
 
-		// Two names of one server report the same instance, and are no split brain. Nor are hosts of different
-		// clusters, whose timelines cannot be compared; the first of them is taken.
+		// Two names for the same server report the same instance, which is not a split brain. Neither are hosts of
+		// different clusters, whose timelines cannot be compared; the first such host is chosen.
 		isSplitBrain := reply.system == replies[best].system && reply.instance != replies[best].instance
 		if isSplitBrain {
 			p.isChosen = false
@@ -300,14 +329,16 @@ func (p *primary) choose(hosts []host, replies []hostReply) error {
 	}
 
 	if best < 0 {
-		if p.isChosen && replies[p.host].err == nil { // the chosen host has answered, and is superseded
+		// Withdraw the choice if the chosen host answered, because it must be outdated. If it merely failed to respond,
+		// keep the choice, because its open connections may still work.
+		if p.isChosen && replies[p.host].err == nil {
 			p.isChosen = false
 		}
 		return p.refusal(hosts, replies)
 	}
 
-	// After a split brain, a host that cannot be reached may be the other primary. An unknown instance has timeline 0,
-	// which must not match the 0 that stands for no contested timeline.
+	// After a split brain, keep refusing the timeline while any host is unreachable, because that host may be the other
+	// primary. A p.contested of 0 means no split brain, and must not match the timeline 0 of an unidentified server.
 	isContested := p.contested != 0 && p.contested == replies[best].timeline
 	if isContested && slices.ContainsFunc(replies, hostReply.isUnreachable) {
 		return p.refusal(hosts, replies)
@@ -320,7 +351,9 @@ func (p *primary) choose(hosts []host, replies []hostReply) error {
 	return nil
 }
 
-// refusal returns the error that names each host with its timeline or its failure. The caller holds the lock.
+// refusal builds the error that explains why none of the hosts can be used as the primary server. For a host that
+// failed, it gives the connection error. For a host that answered, it gives that host's timeline and the latest
+// timeline seen. (PostgreSQL starts a new timeline at each failover.) The caller must hold p.mu.
 func (p *primary) refusal(hosts []host, replies []hostReply) error {
 	var timelines []string
 	var failures []error

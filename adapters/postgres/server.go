@@ -17,33 +17,34 @@ import (
 
 var _ store.Server = (*Store)(nil)
 
-// server describes the running server and its database, with enough detail to detect a restart, a failover or a
-// restore.
+// server describes the running PostgreSQL server and its database, in enough detail to detect a restart, a failover or
+// a restore.
 type server struct {
-	// system names the cluster, the database, the schema and its tables. A dump that is restored gets another.
+	// system identifies the cluster, database, schema and tables. Restoring a dump changes it.
 	system string
-	// tables is the OID of one table, which stands for all. It can change under an open connection.
+	// tables is the OID of the table motcua.server. It changes if the tables are recreated, which can happen while a
+	// connection stays open.
 	tables int64
-	// timeline changes when a standby is promoted, and after recovery to an instant.
+	// timeline changes when a standby is promoted, and after a point-in-time recovery.
 	timeline string
-	// started is when the server's process began, and now is its clock.
+	// started is when the server process started, and now is the server's current time.
 	started, now time.Time
-	// standbys are those that are connected. Every commit waits for at least the synchronous ones.
+	// standbys is the number of connected standbys, and synchronous is how many of them are synchronous.
 	standbys, synchronous int64
-	// waitsForStandby is true if commits need a standby, whether or not one is connected.
+	// waitsForStandby is true if commits must wait for a standby, whether or not one is connected.
 	waitsForStandby bool
-	// readsArchive is true if the server has a restore_command, as a recovery to an instant usually leaves it.
+	// readsArchive is true if restore_command is set, as it usually still is after a point-in-time recovery.
 	readsArchive bool
 }
 
-// serverOf decodes the result of sqlServer.
+// serverOf parses the name-value pairs that the query sqlServer returns into a description of the PostgreSQL server.
 func serverOf(reported facts) server {
 	number := func(name string) int64 {
-		n, _ := strconv.ParseInt(reported[name], 10, 64) // the statement gives it in this form
+		n, _ := strconv.ParseInt(reported[name], 10, 64) // the query returns a valid number
 		return n
 	}
 	instant := func(name string) time.Time {
-		t, _ := time.Parse(time.RFC3339Nano, reported[name]) // likewise
+		t, _ := time.Parse(time.RFC3339Nano, reported[name]) // the query returns a valid time
 		return t
 	}
 
@@ -57,38 +58,43 @@ func serverOf(reported facts) server {
 		waitsForStandby: reported["synchronous_standby_names"] != "",
 		readsArchive:    reported["restore_command"] == "true",
 	}
-	// Without pg_read_all_stats the states of standbys are hidden, and none is counted as synchronous. So if commits
-	// wait for a standby and any is connected, at least one is taken to be synchronous. If they do not wait, none is.
+	// Without pg_read_all_stats, the standbys' states are hidden and none is reported as synchronous. So assume at
+	// least one synchronous standby if commits wait for a standby and any standby is connected.
 	if decoded.waitsForStandby {
 		decoded.synchronous = max(number("synchronous"), min(decoded.standbys, 1))
 	}
 	return decoded
 }
 
-// incarnation identifies one run of the server with one database. It changes whenever the server is restarted or
-// replaced.
+// incarnation returns a string that identifies this run of the server and its database. The string changes whenever the
+// server is restarted or replaced.
 func (v server) incarnation() string { return fmt.Sprint(v.system, v.timeline, v.started.UnixMicro()) }
 
-// recordedServer is the server on which the database was last known to be whole.
+// recordedServer is the row in which the database remembers its own server. It holds the server's identity and
+// PostgreSQL timeline, and the time when they were last confirmed. If the row does not match the running server, the
+// database has been restored or has failed over, and may have lost commits.
 type recordedServer struct {
 	System   string    `db:"system"`
 	Timeline string    `db:"timeline"`
 	At       time.Time `db:"at"`
 }
 
-// rewind says whether a database that was recorded to be on r, and is now on current, may have been rolled back.
+// rewind reports whether the database may have lost commits through a failover or a restore. It compares the running
+// server with r, the database's record of the server that it last ran on. It returns the zero Rewind if the two match,
+// or if there is no record yet.
 //
-// Every new timeline counts. The record on a standby is as stale as the rest of it, so it cannot show that
-// nothing was missed.
+// Every failover counts as a possible loss. A standby that lagged behind has an equally old copy of the record, so the
+// record cannot prove that nothing is missing.
 func (r recordedServer) rewind(current server) store.Rewind {
 	wasNeverRecorded := r.At.IsZero()
 	if wasNeverRecorded || r.matches(current) {
 		return store.Rewind{}
 	}
 
-	// A recovery from a base backup begins a timeline as a promotion does. But its server started after the record
-	// was written, and either reads an archive or started long after. A standby that looks the same is taken for such
-	// a copy, which is the safer mistake.
+	// Distinguish a restored backup (IsCopy) from a promoted standby. Any of three signs suggests a backup: the
+	// database has another identity, the server started after the record was written and reads a WAL archive, or the
+	// server started much later. A standby can show the last two signs too, but mistaking it for a backup is the safer
+	// error.
 	isOtherDatabase := r.System != current.system
 	isFromArchive := current.readsArchive && current.started.After(r.At)
 	startedLongAfter := current.started.Sub(r.At) > maxStandbyDowntime
@@ -100,45 +106,52 @@ func (r recordedServer) rewind(current server) store.Rewind {
 	}
 }
 
-// matches reports whether a server has the recorded database, on the recorded timeline.
+// matches reports whether the running server has the same database and PostgreSQL timeline as the recorded server r.
 func (r recordedServer) matches(current server) bool {
 	return r.System == current.system && r.Timeline == current.timeline
 }
 
 const (
-	// recordInterval is how often the record of a server is renewed.
+	// recordInterval is how often the stored [recordedServer] row is refreshed.
 	recordInterval = time.Minute
-	// maxStandbyDowntime is how long after its record a server may have started and still count as a standby.
+	// maxStandbyDowntime helps to tell a failover from a restore. A server that started more than this long after
+	// recordedServer.At is treated as a restored backup, and not as a promoted standby.
 	maxStandbyDowntime = time.Hour
 )
 
-// gate keeps the store closed from when it finds a new incarnation of its server until the nodes are ready
-// for it. Calls fail instead of waiting, because what they would write was decided under the old one.
+// gate stops the store's reads and writes after the database server has been restarted or replaced, until the engine
+// has recovered. The engine recovers in the handlers that it registers with [Store.OnReconnect], and the gate is closed
+// while they run. Calls fail during that time instead of waiting, because they are based on data from the previous
+// server.
 type gate struct {
 	isClosed atomic.Bool
-	tables   atomic.Int64 // server.tables of the incarnation, or 0 if no node uses the store
+	tables   atomic.Int64 // the table OID last seen, which a restore changes; 0 if no handler is registered
 
 	mu          sync.Mutex
-	incarnation string            // the one that the nodes are ready for
-	handlers    []store.Reconnect // those of OnReconnect
+	incarnation string            // identifies the run of the server that the engine last caught up with
+	handlers    []store.Reconnect // registered by OnReconnect
 }
 
 var errReconnecting = fmt.Errorf("%w: the server has been restarted or replaced", store.ErrUnavailable)
 
-// OnReconnect implements [store.Server].
+// OnReconnect implements [store.Server]. It registers a handler to be called whenever the database server has been
+// restarted or replaced. The engine uses the handler to recover, because such a server may have lost recent commits.
+//
+// A failover or a restore may also have happened before this process started. If the database shows signs of one,
+// OnReconnect calls the handler immediately.
 func (s *Store) OnReconnect(ctx context.Context, handler store.Reconnect) error {
-	// A read-only store can neither handle a rollback nor record the server, so it never calls the handler.
+	// Never call the handler in a read-only store, because recovering from lost commits requires writing.
 	if s.readOnly {
 		return nil
 	}
 
-	// The database may have been rolled back before this node started.
 	current, err := s.readServer(ctx)
 	if err != nil {
 		return err
 	}
 	err = s.reconcile(ctx, current, func(rewind store.Rewind) error {
-		// The node has decided nothing under an earlier run of the server, so only a sign of a rollback concerns it.
+		// An empty Occasion means that there is no sign of lost commits. The server may have restarted, but that does
+		// not matter yet, because the engine has no state from its earlier run.
 		if rewind.Occasion == "" {
 			return nil
 		}
@@ -156,7 +169,9 @@ func (s *Store) OnReconnect(ctx context.Context, handler store.Reconnect) error 
 	return nil
 }
 
-// CheckServer implements [store.Server].
+// CheckServer implements [store.Server]. It checks whether the database server has been restarted or replaced, and if
+// so calls the handlers registered with [Store.OnReconnect]. Call it every few seconds, because a connection pooler can
+// keep connections open across such a change.
 func (s *Store) CheckServer(ctx context.Context) error {
 	current, err := s.readServer(ctx)
 	if err != nil {
@@ -165,23 +180,26 @@ func (s *Store) CheckServer(ctx context.Context) error {
 	if err := s.admit(ctx, current); err != nil {
 		return err
 	}
-	// The rest handles a rollback and renews the record of the server, and both need to write.
+	// Stop here in a read-only store, because recovering from lost commits requires writing.
 	if s.readOnly {
 		return nil
 	}
 
 	return s.reconcile(ctx, current, func(rewind store.Rewind) error {
-		if rewind.Occasion == "" { // there is no sign of a rollback
+		if rewind.Occasion == "" { // there is no sign of lost commits
 			return nil
 		}
-		// admit saw no change of server, and yet the record names another database or timeline. That happens if the rows
-		// of a backup from there, including its record, are loaded into the existing tables of the running server.
+		// The server has not changed, but the database's record names a different server. This happens if another
+		// server's backup is loaded into the existing tables.
 		return s.reconnect(ctx, current)
 	})
 }
 
-// Item implements [store.Items]. Tokens and sessions are items, so it returns none from tables that
-// were restored under a node, until the node has begun its epochs.
+// Item implements [store.Items]. It returns the value of one item in the key-value store, or ErrNotFound.
+//
+// If the tables have been replaced by a restored backup, Item fails with ErrUnavailable until the engine has handled
+// the restore. This matters because access tokens and sessions are items, and the backup's copies of them may be out of
+// date.
 func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	knownTables := s.gate.tables.Load()
 	item, err := s.readItem(ctx, kind, district, name)
@@ -195,19 +213,23 @@ func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, 
 	return item.Value, nil
 }
 
-// itemRow is the value of an item, and the result of sqlTables after it was read.
+// itemRow is the result of reading one item from the key-value store. Besides the item's Value, it has Tables, an id
+// that changes whenever the database's tables are recreated. The id lets the reader notice that a backup has been
+// restored.
 type itemRow struct {
 	Value  []byte
 	Tables int64
 }
 
+// readItem reads one item from the key-value store. It also returns an id of the database's tables, so that the caller
+// can detect that they have been replaced by a restore.
 func (s *Store) readItem(ctx context.Context, kind, district, name string) (item itemRow, err error) {
 	if !s.distributed {
 		err = s.get(ctx, &item, sqlItemAndTables, sqlstore.DistrictID(district), kind, name)
 		return item, err
 	}
 
-	// The item lies on a worker, whose tables have other OIDs. So a second statement asks the coordinator.
+	// On Citus the item is on a worker, whose tables have different OIDs. Ask the coordinator in a second query.
 	item.Value, err = s.Reader.Item(ctx, kind, district, name)
 	if err != nil {
 		return item, err
@@ -216,8 +238,12 @@ func (s *Store) readItem(ctx context.Context, kind, district, name string) (item
 	return item, err
 }
 
-// ifSameTables makes a commit statement do nothing, and return no row, in tables that the nodes are
-// not ready for. Citus sends only a bare call to a worker, so there it changes nothing.
+// ifSameTables keeps a commit from writing to tables that have just been restored from a dump. It appends a condition
+// to the commit's SQL statement. If the tables have been recreated since the store last checked, the statement then
+// writes nothing and returns no row.
+//
+// The store tracks its tables only once [Store.OnReconnect] has been called, so there is no condition before that. Nor
+// is there one on Citus, which can route only a plain function call to a worker.
 func (s *Store) ifSameTables(statement string) string {
 	if known := s.gate.tables.Load(); known != 0 && !s.distributed {
 		return statement + fmt.Sprintf(sqlIfSameTables, known)
@@ -225,7 +251,9 @@ func (s *Store) ifSameTables(statement string) string {
 	return statement
 }
 
-// replaced makes the nodes ready for new tables, and returns the error of the call that found them.
+// replaced is called when an operation finds that the database's tables have been replaced, as by restoring a dump. It
+// runs [Store.CheckServer], so that the engine can recover. It always returns an error that wraps errReconnecting,
+// which the operation should pass on to its caller.
 func (s *Store) replaced(ctx context.Context) error {
 	if err := s.CheckServer(ctx); err != nil && !errors.Is(err, errReconnecting) {
 		return fmt.Errorf("%w: %s", errReconnecting, err.Error())
@@ -246,7 +274,9 @@ func (s *Store) readServer(ctx context.Context) (server, error) {
 	return serverOf(reported), nil
 }
 
-// admitConnection is admit for a new connection.
+// admitConnection uses a new connection to check whether the database server has been restarted or replaced. If so, it
+// calls the [Store.OnReconnect] handlers, so that the engine can recover. It then returns an error, because the
+// operation that needs the connection was based on data from the previous server.
 func (s *Store) admitConnection(ctx context.Context, conn driver.QueryerContext) error {
 	reported, err := readFacts(ctx, conn, sqlServer)
 	if err != nil {
@@ -255,8 +285,11 @@ func (s *Store) admitConnection(ctx context.Context, conn driver.QueryerContext)
 	return s.admit(ctx, serverOf(reported))
 }
 
-// admit returns nil if the nodes are ready for a server. Otherwise it prepares them, and still fails, because the
-// call that found the server was decided under the previous one.
+// admit checks whether the database server has been restarted or replaced, given its current description. It returns
+// nil if the server is unchanged, or if no [Store.OnReconnect] handler is registered.
+//
+// Otherwise it calls the handlers. It then returns an error even if they succeed, because the operation that noticed
+// the change was based on data from the previous server.
 func (s *Store) admit(ctx context.Context, current server) error {
 	s.gate.mu.Lock()
 	isReady := len(s.gate.handlers) == 0 || s.gate.incarnation == current.incarnation()
@@ -268,11 +301,12 @@ func (s *Store) admit(ctx context.Context, current server) error {
 	return errors.Join(errReconnecting, s.reconnect(ctx, current))
 }
 
-// reconnect prepares the nodes for a server by calling their handlers, while the gate is closed. If a handler fails,
-// the gate opens again but keeps the old incarnation, so that the next check of the server tries again.
+// reconnect calls the [Store.OnReconnect] handlers after the database server has been restarted or replaced. The store
+// refuses reads and writes while they run. If all handlers succeed, reconnect remembers current as the known server. If
+// a handler fails, the next check of the server calls the handlers again.
 func (s *Store) reconnect(ctx context.Context, current server) error {
 	wasClosed := s.gate.isClosed.Swap(true)
-	if wasClosed { // another call is doing the work
+	if wasClosed { // another goroutine is already reconnecting
 		return errReconnecting
 	}
 	defer s.gate.isClosed.Store(false)
@@ -281,10 +315,10 @@ func (s *Store) reconnect(ctx context.Context, current server) error {
 	handlers := s.gate.handlers
 	s.gate.mu.Unlock()
 
-	// The work is done for all callers, so this one may not cancel it.
+	// Ignore cancellation, because all users of the store depend on this work.
 	ctx = context.WithoutCancel(ctx)
 
-	// This store refuses reads and writes now, so the handlers need another.
+	// Open a second store for the handlers, because this store now refuses reads and writes.
 	side, err := s.reopen(ctx, s.config.sideConns())
 	if err != nil {
 		return err
@@ -316,7 +350,9 @@ func (c Config) sideConns() int {
 	return 4
 }
 
-// reopen opens the same database with another pool.
+// reopen opens a second store on the same database, for work that needs its own connections, such as a long
+// transaction. The conns parameter is the size of the new pool. The new store is writable even if s is read-only. The
+// caller must close it.
 func (s *Store) reopen(ctx context.Context, conns int) (*Store, error) {
 	config := s.config
 	config.Mode = Existing
@@ -325,15 +361,18 @@ func (s *Store) reopen(ctx context.Context, conns int) (*Store, error) {
 	return Open(ctx, config)
 }
 
-// reconcile compares a server with the record, and has handle deal with the result. It then renews the record, unless
-// that is recent and matches the server.
+// reconcile checks whether the database may have lost commits through a failover or a restore. The database keeps a
+// record of the server that it last ran on, and reconcile compares that record with the running server.
+//
+// It always passes the result to the handle function. A zero Rewind means that there is no sign of a loss. If the
+// function succeeds, reconcile brings the record up to date.
 func (s *Store) reconcile(ctx context.Context, current server, handle func(store.Rewind) error) error {
 	var recorded recordedServer // stays zero if no server has been recorded yet
 	if err := s.get(ctx, &recorded, sqlRecordedServer); err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
 
-	// Renewing the record erases the sign of a rollback, so the rollback must be handled first.
+	// Handle any loss first, because updating the record erases the evidence of it.
 	if err := handle(recorded.rewind(current)); err != nil {
 		return err
 	}
@@ -346,7 +385,8 @@ func (s *Store) reconcile(ctx context.Context, current server, handle func(store
 	return err
 }
 
-// CheckStandbys returns a warning if standbys are connected and none is synchronous.
+// CheckStandbys returns a warning if the server has standbys but none is synchronous, because a failover could then
+// lose acknowledged commits. Otherwise it returns an empty list.
 func (s *Store) CheckStandbys(ctx context.Context) ([]Setting, error) {
 	current, err := s.readServer(ctx)
 	if err != nil {

@@ -13,32 +13,36 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Setting is a server setting, or another fact about the server, that has an unwanted value.
+// Setting describes one problem with the database server. The problem is usually a configuration setting whose Value
+// differs from the Wanted value, but can also be a condition such as a Citus worker that does not respond. Why explains
+// the consequences.
 type Setting struct {
 	Name, Value, Wanted string
 	Why                 i18n.Text
-	// Alarm marks a problem that gets worse with every minute.
+	// Alarm marks an urgent problem, which gets worse the longer it lasts.
 	Alarm bool
 
-	held time.Duration // how long it has blocked vacuum, or 0
+	held time.Duration // how long the problem has blocked vacuum, or 0
 }
 
-// Text describes the problem to an administrator.
+// Text returns a translatable description of the problem, in the form "name = value, expected wanted: why".
 func (s Setting) Text() i18n.Text {
 	return i18n.T("%s = %s, expected %s: %s", s.Name, s.Value, s.Wanted, s.Why)
 }
 
-// SettingsError reports a server that could lose or corrupt acknowledged commits. Nothing was
-// written.
+// SettingsError is returned when the store refuses a server because of its settings, for example because they could
+// lose or corrupt acknowledged commits. The store checks the settings in [Open] and on every new connection. Set
+// Config.Unsafe to accept such a server.
 type SettingsError struct{ Settings []Setting }
 
 func (e *SettingsError) Error() string { return e.Text().EN }
 
-// Is makes a SettingsError an ErrUnavailable, because a restart can change the settings of a server
-// that is in use.
+// Is reports whether target is [store.ErrUnavailable]. The error counts as unavailability because it can also occur in
+// a running store, after the server has been restarted with different settings.
 func (e *SettingsError) Is(target error) bool { return target == store.ErrUnavailable }
 
-// Text names every setting, its value, the value wanted and the reason.
+// Text returns a translatable message that lists each offending setting with its value, the wanted value and the
+// reason.
 func (e *SettingsError) Text() i18n.Text {
 	var texts []i18n.Text
 	for _, s := range e.Settings {
@@ -47,11 +51,11 @@ func (e *SettingsError) Text() i18n.Text {
 	return i18n.T("the PostgreSQL server does not meet the requirements: %s", i18n.Join(texts, "; "))
 }
 
-// facts are the results of sqlFacts or sqlServer, by name.
+// facts maps names to values that were read from the server, such as "fsync" to "on". See readFacts.
 type facts map[string]string
 
-// readFacts runs a statement that selects names and values on a driver's connection. It leaves out a value that is
-// NULL, so that looking it up gives "".
+// readFacts runs a query on a raw driver connection, and returns its rows as a map. Each row must have two text
+// columns, a name and a value. Rows whose value is NULL are omitted.
 func readFacts(ctx context.Context, conn driver.QueryerContext, statement string) (facts, error) {
 	rows, err := conn.QueryContext(ctx, statement, nil)
 	if err != nil {
@@ -70,8 +74,8 @@ func readFacts(ctx context.Context, conn driver.QueryerContext, statement string
 			return nil, err
 		}
 
-		// A value is NULL for the settings of a table that does not exist, for example. A driver gives text as a string
-		// or as a []byte, and %s takes both.
+		// A value can be NULL, for example for the settings of a missing table. Use %s, because a driver may return
+		// text as a string or as a []byte.
 		if value := row[1]; value != nil {
 			name := fmt.Sprintf("%s", row[0])
 			found[name] = fmt.Sprintf("%s", value)
@@ -79,11 +83,15 @@ func readFacts(ctx context.Context, conn driver.QueryerContext, statement string
 	}
 }
 
-// rule is a condition on one fact.
+// rule is a requirement on one setting of the database server, such as that fsync must be on.
+//
+// The name field identifies the setting, and ok reports whether its value is acceptable. Some requirements depend on
+// other settings, so ok receives those too. An error message uses wanted as the expected value, and why as the
+// explanation.
 type rule struct {
 	name, wanted string
 	ok           func(value string, f facts) bool
-	warn         bool // a violation is a warning, not a refusal
+	warn         bool // a violation only causes a warning, and does not fail Open
 	why          i18n.Text
 }
 
@@ -105,8 +113,9 @@ func integer(fits func(int64) bool) func(string, facts) bool {
 	}
 }
 
-// isDurableCommit judges synchronous_commit. The value local does not wait for a standby, so it is enough only if
-// none is meant to be synchronous.
+// isDurableCommit reports whether value is a safe setting for synchronous_commit. The value "off" is never safe. The
+// value "local" does not wait for standbys, so it is safe only if the server's other settings name no synchronous
+// standby.
 func isDurableCommit(value string, all facts) bool {
 	if value == "local" {
 		return all["synchronous_standby_names"] == ""
@@ -233,7 +242,7 @@ var rules = []rule{
 	},
 }
 
-// The storage parameters that the migrations set.
+// The table storage parameters that the migrations set. The store warns if the actual parameters differ.
 const (
 	casesSettings = "autovacuum_vacuum_cost_delay=0, autovacuum_vacuum_scale_factor=0.01, " +
 		"autovacuum_vacuum_threshold=1000, fillfactor=70"
@@ -241,11 +250,14 @@ const (
 	districtSettings = "fillfactor=10"
 )
 
-// maxSkew is the most by which the clocks of node and server may differ.
+// maxSkew is the largest allowed difference between this machine's clock and the database server's clock.
 const maxSkew = 2 * time.Second
 
-// evaluate returns the violations of the rules, and refuses a clock that is unreadable or off by more than maxSkew. now
-// is the time of this machine.
+// evaluate checks the server's settings against the store's requirements, and returns two lists of violations. The
+// first lists settings that make the server unsafe to use. The second lists settings that are only inadvisable.
+//
+// The now parameter is this machine's time. The server also counts as unsafe if its clock is unreadable, or differs
+// from that time by more than maxSkew.
 func (f facts) evaluate(now time.Time) (refused, warned []Setting) {
 	for _, rule := range rules {
 		value := f[rule.name]
@@ -273,7 +285,8 @@ func (f facts) evaluate(now time.Time) (refused, warned []Setting) {
 	return refused, warned
 }
 
-// clock returns the server's time at which the facts were read, or the start of 1970 and false if they lack it.
+// clock returns the server's time at the moment when f was read. If f has no valid time, clock returns the Unix epoch
+// and false.
 func (f facts) clock() (at time.Time, ok bool) {
 	var micros int64
 	if _, err := fmt.Sscan(f["clock"], &micros); err != nil {
@@ -282,27 +295,34 @@ func (f facts) clock() (at time.Time, ok bool) {
 	return time.UnixMicro(micros), true
 }
 
-// How long a snapshot may block vacuum before it causes a warning, and an alarm.
+// Thresholds for anything that keeps PostgreSQL's vacuum from removing dead rows, such as a long transaction.
+// [Store.Health] reports the problem once it has lasted for warnAfter, and marks it as urgent after alarmAfter.
 const (
 	warnAfter  = time.Minute
 	alarmAfter = 5 * time.Minute
 )
 
-// vacuumBlocker is a row of health_v4: something that keeps dead rows from being removed.
+// vacuumBlocker describes something that keeps PostgreSQL's vacuum from removing dead rows, such as a session with an
+// old snapshot. It is a row from the SQL function health_v4.
+//
+// That function always adds one row with an empty What. This row is not a blocker, and only serves to report Seen.
 type vacuumBlocker struct {
-	What  string           `db:"o_what"`  // "" in one extra row, which is there even if nothing blocks
-	Since sqlstore.Instant `db:"o_since"` // NULL for a replication slot or a standby
-	Holds string           `db:"o_holds"` // the transaction that a slot or a standby holds
+	What  string           `db:"o_what"`  // the blocker's name
+	Since sqlstore.Instant `db:"o_since"` // when the blocking began; NULL for a replication slot or standby
+	Holds string           `db:"o_holds"` // for a slot or standby, the oldest transaction that it still needs
 	Now   time.Time        `db:"o_now"`   // the server's clock
-	Seen  bool             `db:"o_seen"`  // the schema's owner can see the sessions of other users
+	Seen  bool             `db:"o_seen"`  // whether other users' sessions are visible; if not, blockers may be missed
 }
 
-// Health lists whatever has kept dead rows from being removed for a minute or more, with Alarm from
-// five: a session with an old snapshot, a prepared transaction, a replication slot or a standby.
-// Dead rows slow every sweep and commit, more with each minute. On Citus this covers the workers.
+// Health warns about anything that has kept PostgreSQL's vacuum from removing dead rows for at least a minute. Dead
+// rows increasingly slow down timers and commits, so after five minutes the warning has Setting.Alarm set. On Citus,
+// Health also checks the workers.
 //
-// Slots and standbys have no start time. They are timed from the first call of Health that saw them
-// at the same transaction, so call it periodically. Commits never call it.
+// The cause can be a session with an old snapshot, a prepared transaction, a replication slot or a standby. Of the
+// sessions and prepared transactions, only the oldest of each kind is reported for each server.
+//
+// Call Health periodically. PostgreSQL does not say how long a slot or standby has been stuck, so Health times it from
+// the first call that noticed it.
 func (s *Store) Health(ctx context.Context) ([]Setting, error) {
 	var blockers []vacuumBlocker
 	if err := s.all(ctx, &blockers, sqlHealth); err != nil {
@@ -321,13 +341,16 @@ func (s *Store) Health(ctx context.Context) ([]Setting, error) {
 	return found, nil
 }
 
-// evaluateBlockers returns the blockers that are old enough to report, and a warning if some may be hidden. firstSeen
-// holds the start times of those that have none of their own; the second result replaces it for the next call.
+// evaluateBlockers returns a warning for each blocker that has kept vacuum from removing dead rows for at least
+// warnAfter. It adds a warning if missing privileges may hide other blockers.
+//
+// Replication slots and standbys have no start time, so firstSeen records when each was first observed. Pass the
+// returned map as firstSeen in the next call.
 func evaluateBlockers(blockers []vacuumBlocker, firstSeen map[string]time.Time) ([]Setting, map[string]time.Time) {
 	var found []Setting
 	stillSeen := map[string]time.Time{}
 	for _, blocker := range blockers {
-		// The extra row only tells whether the list can be complete.
+		// The row without a name is not a blocker. It only says whether other users' sessions are visible.
 		if blocker.What == "" {
 			if !blocker.Seen {
 				found = append(found, Setting{
@@ -340,7 +363,7 @@ func evaluateBlockers(blockers []vacuumBlocker, firstSeen map[string]time.Time) 
 			continue
 		}
 
-		// The key names the transaction, so a slot or a standby that makes progress is timed anew.
+		// Include the transaction in the key, so that the timing restarts when a slot or standby makes progress.
 		since := blocker.Since.Time
 		if !blocker.Since.NotNull {
 			key := blocker.What + " at " + blocker.Holds

@@ -13,46 +13,52 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The limits of shares, in connections.
+// Limits on the use of the connection pool, in connections. See [shares].
 const (
-	// maxWriters is enough for a district, whose writes take turns at its row anyway.
+	// maxWriters is how many connections may write to one district at once. More would not help, because the writes
+	// take turns locking the district's row.
 	maxWriters = 2
-	// minHostShare leaves room on a worker beside the writers of a locked district.
+	// minHostShare is the lowest limit for a Citus worker. It leaves room for other statements while the writers of one
+	// locked district are waiting.
 	minHostShare = 2 * maxWriters
 )
 
-// shares divides the pool, so that statements which are stuck cannot take all of it. A statement
-// waits for each share that applies to it before it asks for a connection:
+// shares is a set of semaphores that keep stuck statements from using up the connection pool. Each semaphore, called a
+// share, limits one kind of work. A statement takes a slot in every share that applies to it before it asks for a
+// connection. The limits are:
 //
-//   - a district has two connections for its writes;
-//   - all districts whose last write gave up on a lock have a quarter of the pool together;
-//   - the writes of all districts leave about an eighth of the pool to reads, because an unreachable standby stops
-//     them all;
-//   - the transactions that run a program's function have half of the pool;
-//   - on Citus each worker has an equal part, and so have the statements that ask all workers.
+//   - The writes of one district may use two connections.
+//   - Districts whose last write timed out on a lock may together use a quarter of the pool for writes.
+//   - The writes of all districts must leave about an eighth of the pool for reads, because an unreachable standby
+//     blocks every write.
+//   - Calls of [Store.CommitWith] may use half of the pool.
+//   - On Citus, each worker gets an equal part of the pool. Statements that go to all workers get one further part.
 //
 // The zero value limits nothing. It is safe for concurrent use.
 type shares struct {
-	pool      int                       // the size of the pool
-	placement atomic.Pointer[placement] // nil unless the districts are spread
+	pool      int                       // the number of connections in the pool
+	placement atomic.Pointer[placement] // nil until the directory of a Citus cluster has been read
 
 	mu   sync.Mutex
 	used map[shareKey]*share
 }
 
-// placement says on which workers the districts were when the directory was last read.
+// placement records which Citus worker had each district when [Store.Directory] was last called.
 type placement struct {
-	hosts map[int64]string // by district
-	share int              // the size of each worker's share
+	hosts map[int64]string // worker addresses by district id
+	share int              // the connection limit for each worker
 }
 
-// shareKey names a share.
+// shareKey identifies one of the semaphores in [shares], each of which limits the database connections for one kind of
+// work. Some kinds have a separate semaphore for each district (ofWriters) or for each Citus worker (ofHost). The
+// district or host field then says which one is meant, and is otherwise zero.
 type shareKey struct {
 	kind     shareKind
 	district int64
 	host     string
 }
 
+// shareKind selects one of the connection limits listed at [shares].
 type shareKind uint8
 
 const (
@@ -64,14 +70,19 @@ const (
 	ofJoined
 )
 
-// share is a semaphore. It exists only while it is held, waited for or locked.
+// share is a semaphore that limits how many database connections one kind of work may use, such as the writes to one
+// district.
+//
+// A share is created on demand, and deleted when it has no users. It is kept while isLocked is set, so that the
+// district's next write can see that flag.
 type share struct {
 	slots    chan struct{}
-	users    int         // how many hold a slot or wait for one; guarded by shares.mu
-	isLocked atomic.Bool // the district's last write gave up on a lock
+	users    int         // number of goroutines that hold or await a slot; guarded by shares.mu
+	isLocked atomic.Bool // the district's last write timed out on a lock, so its next write has a stricter limit
 }
 
-// districtIDs is a parameter that lists districts. The engine names only those of one host together.
+// districtIDs is a statement parameter that lists district ids. On Citus, the first id determines which worker's
+// connection limit applies. One id is enough, because the engine only combines districts that are on the same worker.
 type districtIDs struct {
 	first   int64
 	encoded encodedArray
@@ -80,7 +91,11 @@ type districtIDs struct {
 // Value implements [driver.Valuer].
 func (d districtIDs) Value() (driver.Value, error) { return d.encoded.Value() }
 
-// place records the directory of a Citus cluster.
+// place records which Citus worker has each district, so that statements can be counted against that worker's
+// connection limit.
+//
+// It also recomputes that limit. Each worker gets an equal part of the pool, and one more part is for statements that
+// go to all workers. For example, 20 connections and 3 workers give four parts of 5.
 func (s *shares) place(directory []store.Listing) {
 	hosts := make(map[int64]string, len(directory))
 	workers := map[string]bool{}
@@ -89,12 +104,13 @@ func (s *shares) place(directory []store.Listing) {
 		workers[listing.Host] = true
 	}
 
-	parts := len(workers) + 1 // one more for the statements that ask all workers
+	parts := len(workers) + 1
 	s.placement.Store(&placement{hosts: hosts, share: max(minHostShare, s.pool/parts)})
 }
 
-// take waits for a slot of a share, and returns the function that gives it back. size is the number of slots, if the
-// share does not exist yet.
+// take acquires a slot in the semaphore identified by key, waiting if necessary. If the semaphore does not exist, take
+// creates it with size slots. On success, it returns the semaphore and a release function, which the caller must call
+// exactly once.
 func (s *shares) take(ctx context.Context, key shareKey, size int) (_ *share, release func(), err error) {
 	taken := s.addUser(key, size)
 	if err := taken.awaitSlot(ctx); err != nil {
@@ -109,7 +125,8 @@ func (s *shares) take(ctx context.Context, key shareKey, size int) (_ *share, re
 	return taken, release, nil
 }
 
-// addUser returns a share, which it creates if necessary. The share exists at least until removeUser is called.
+// addUser returns the semaphore for key, and increments its reference count. If the semaphore does not exist, addUser
+// creates it with size slots, but at least one. Each call must be matched by a call of removeUser.
 func (s *shares) addUser(key shareKey, size int) *share {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -126,7 +143,9 @@ func (s *shares) addUser(key shareKey, size int) *share {
 	return found
 }
 
-// removeUser deletes a share with its last user. That of a locked district stays, so that its next write knows.
+// removeUser decrements a semaphore's reference count, and deletes the semaphore when the count reaches zero. If the
+// district's last write timed out on a lock (isLocked), the semaphore is kept, so that the next write can see that
+// flag.
 func (s *shares) removeUser(key shareKey, used *share) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -137,9 +156,9 @@ func (s *shares) removeUser(key shareKey, used *share) {
 	}
 }
 
-// awaitSlot occupies a slot. It fails if none becomes free within statementTimeout, or before ctx ends.
+// awaitSlot acquires a slot in the semaphore. It fails if ctx ends or statementTimeout passes before a slot is free.
 func (s *share) awaitSlot(ctx context.Context) error {
-	// A free slot is taken without the cost of a timer.
+	// Try without blocking first, to avoid the cost of a timer.
 	select {
 	case s.slots <- struct{}{}:
 		return nil
@@ -156,15 +175,20 @@ func (s *share) awaitSlot(ctx context.Context) error {
 	}
 }
 
-// onHost runs a statement within the share of the worker that it asks, if any. first is its first
-// parameter, or nil. That parameter is the district wherever a statement has one.
+// onHost keeps a hung Citus worker from tying up the whole connection pool. It waits for a slot under the connection
+// limit of the worker that will execute an SQL statement. It then calls the run function, which sends the statement.
+// Without Citus, it does not wait.
+//
+// A statement about particular districts has their ids as its first SQL argument, and those ids determine the worker.
+// The parameter named first holds that argument, or nil if the statement has no arguments.
 func (s *shares) onHost(ctx context.Context, statement string, first any, run func() error) error {
 	placed := s.placement.Load()
-	if placed == nil { // there are no workers, or the directory that names them has not been read yet
+	if placed == nil { // no Citus, or the directory has not been read yet
 		return run()
 	}
 
-	// The districts that were not in the directory at its last reading have the host "", and so use one share.
+	// The directory lists the worker (host) of each district. Districts created since it was last read have the host
+	// "", and so share one limit.
 	var key shareKey
 	switch first := first.(type) {
 	case int64:
@@ -172,8 +196,9 @@ func (s *shares) onHost(ctx context.Context, statement string, first any, run fu
 	case districtIDs:
 		key = shareKey{kind: ofHost, host: placed.hosts[first.first]}
 	default:
-		// A statement that mentions districts without selecting one is taken to go to every worker. sqlHosts
-		// mentions the table district only to compute shards, and does not read it.
+		// The first argument names no district. If the SQL still mentions districts, assume that it reads them all, and
+		// so goes to every worker. sqlHosts is an exception: it names the table "district" only to compute shards, and
+		// does not read it.
 		staysOnCoordinator := statement == sqlHosts || !strings.Contains(statement, "district")
 		if staysOnCoordinator {
 			return run()
@@ -189,7 +214,7 @@ func (s *shares) onHost(ctx context.Context, statement string, first any, run fu
 	return run()
 }
 
-// firstOf returns the first parameter of a statement, or nil.
+// firstOf returns the first of a statement's arguments, or nil if there are none.
 func firstOf(args []any) any {
 	if len(args) == 0 {
 		return nil
@@ -197,11 +222,15 @@ func firstOf(args []any) any {
 	return args[0]
 }
 
-// write makes one attempt at a write within its shares. A write takes none unless district is the id of a district.
+// write keeps the writes to one district from taking too many database connections. It waits for a slot under each
+// limit in [shares] that applies to the write, and then calls the run function once.
+//
+// Pass the district's id as an int64. For a write that is not for a single district, pass any other value; no limits
+// then apply.
 func (s *shares) write(ctx context.Context, district any, run func() error) error {
 	id, isDistrict := district.(int64)
-	// A batch of several districts, or a write of none, such as that of definitions, has no district's share to wait
-	// for. Open sets the size of the pool. It is 0 in the zero value of shares, which limits nothing.
+	// Do not limit a write to several districts or to none. The zero value of shares, whose pool is 0, limits nothing
+	// either.
 	if !isDistrict || s.pool == 0 {
 		return run()
 	}
@@ -212,7 +241,8 @@ func (s *shares) write(ctx context.Context, district any, run func() error) erro
 	}
 	defer release()
 
-	// This write will probably wait for the lock too, and many such districts must not fill the pool.
+	// The district's last write timed out on a lock, so this write will probably wait too. Keep many such districts
+	// from filling the pool.
 	if writers.isLocked.Load() {
 		_, release, err := s.take(ctx, shareKey{kind: ofLocked}, s.pool/4)
 		if err != nil {
@@ -229,7 +259,7 @@ func (s *shares) write(ctx context.Context, district any, run func() error) erro
 		}
 		defer release()
 
-		// Remember for the district's next write whether this one gave up on a lock.
+		// Record whether this write timed out on a lock, for the district's next write.
 		err = run()
 		writers.isLocked.Store(hasState(err, stateLockNotAvailable))
 		return err

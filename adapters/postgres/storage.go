@@ -9,17 +9,18 @@ import (
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 )
 
-// relation is a table or an index of the schema motcua.
+// relation identifies a table or an index in the database schema "motcua".
 type relation struct {
 	Kind string `db:"kind"` // "table" or "index"
 	Name string `db:"name"`
 }
 
-// CheckStorage implements [store.Checker]. It checks that every table that the program creates is still an ordinary
-// table, and not a view, and that every index exists and is valid.
+// CheckStorage implements [store.Checker]. It checks that none of the store's tables has been dropped or replaced by a
+// view, and that all its indexes exist and are valid.
 //
-// It compares neither their definitions nor the contents of an index with its table. The first would need the right to
-// create a schema, and the second the extension amcheck. An audit copy is an SQLite file, in which both are checked.
+// It checks less than the SQLite store does. Verifying the tables' definitions would need permission to create a
+// schema, and verifying the indexes' contents would need the extension amcheck. An auditor who wants those checks can
+// run them on an SQLite copy of the database.
 func (s *Store) CheckStorage(ctx context.Context) error {
 	want, err := ownRelations()
 	if err != nil {
@@ -39,11 +40,12 @@ func (s *Store) CheckStorage(ctx context.Context) error {
 	return nil
 }
 
-// createsRelation matches the statement of a migration that creates a table or an index, with its kind and its name.
+// createsRelation matches a CREATE TABLE or CREATE INDEX statement in a migration file. The submatches are the kind
+// ("table" or "index") and the name.
 var createsRelation = regexp.MustCompile(`(?m)^create (?:unique )?(table|index) (?:motcua\.)?(\w+)`)
 
-// ownRelations returns the tables and indexes of the first migration. Every database has had that one, and any later
-// one must keep what it has made.
+// ownRelations returns the tables and indexes that every motcua database must have. It finds them by scanning the SQL
+// of the first migration, so later migrations must not drop any of them.
 func ownRelations() ([]relation, error) {
 	text, err := fs.ReadFile(migrations, "migration/00001_schema.sql")
 	if err != nil {

@@ -14,15 +14,18 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The results of the SQL functions other than commit_v4.
+// Result codes of the store's SQL functions that write, such as cursor_v4. resultConflict means that the stored state
+// is not what the caller expected. resultPast means that a new record is dated too early. Commits of cases have their
+// own codes; see kindWon.
 const (
 	resultDone     = 1
 	resultConflict = 2
 	resultPast     = 3
-	resultUnknown  = 4 // unknown district; from append_v4, the district id belongs to another name
+	resultUnknown  = 4 // no such district; when creating a district, its id is already taken
 )
 
-// Append implements [store.Registers].
+// Append implements [store.ConfigLogs]. It atomically adds records to a district's configuration log. The expect
+// parameter is the position of the log's last record, or 0 to create the district.
 func (s *Store) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {
 	if err := store.CheckConfigLog(district, expect, records); err != nil {
 		return err
@@ -41,8 +44,8 @@ func (s *Store) Append(ctx context.Context, district string, expect int64, recor
 		bodies.blob(record.Bytes)
 	}
 
-	// On Citus the coordinator keeps a directory of the districts, and listing a new one there is a write of its own.
-	// It comes first, so that a failure between the two writes does not leave a district that the directory lacks.
+	// On Citus, the coordinator lists the districts in a directory table, which needs a separate write. Make that write
+	// first, so that a failure between the two writes cannot leave a district that is missing from the directory.
 	isNewDistrict := expect == 0
 	if s.distributed && isNewDistrict {
 		if _, err := call[string](ctx, s, sqlEnlist, id, district); err != nil {
@@ -58,12 +61,14 @@ func (s *Store) Append(ctx context.Context, district string, expect int64, recor
 	return appendError(answer, district, expect)
 }
 
-// appendError converts the result of append_v4, which is a JSON object. It returns nil if the records were appended.
+// appendError converts the JSON result of the SQL function append_v4, which appends to a district's configuration log,
+// into a Go error. It returns nil if the records were appended. The district and expect parameters only add detail to
+// the error.
 func appendError(answer []byte, district string, expect int64) error {
 	var result struct {
 		Kind int
-		Size int64     // with resultConflict, where the register ends
-		At   time.Time // with resultPast, the time that a record must not precede
+		Size int64     // with resultConflict, the position of the log's last record
+		At   time.Time // with resultPast, the earliest time that a new record may have
 	}
 	if err := json.Unmarshal(answer, &result); err != nil {
 		return fmt.Errorf("%w: the configuration log of %q answered %s: %w", store.ErrCorrupt, district, answer, err)
@@ -80,7 +85,9 @@ func appendError(answer []byte, district string, expect int64) error {
 	return nil
 }
 
-// SetCursor implements [store.Cursors].
+// SetCursor implements [store.Cursors]. It records how far a background task has processed a district's log. The reader
+// parameter names the task. The last two parameters are the task's old and new positions. SetCursor returns ErrConflict
+// if the stored position is not the old one.
 func (s *Store) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
 	if err := store.CheckCursor(district, reader, from, to); err != nil {
 		return err
@@ -93,7 +100,9 @@ func (s *Store) SetCursor(ctx context.Context, district, reader string, from, to
 	return cursorError(result, district, reader, from)
 }
 
-// cursorError converts the result of a function that moves a cursor. It returns nil if the function succeeded.
+// cursorError converts the result code of an SQL function that moves a cursor into a Go error, or nil for success. A
+// cursor records how far a background task (the reader) has processed a district's log. The from parameter is the
+// position at which the caller expected the cursor to be.
 func cursorError(result int, district, reader string, from int64) error {
 	switch result {
 	case resultDone:
@@ -105,7 +114,8 @@ func cursorError(result int, district, reader string, from int64) error {
 	}
 }
 
-// PutItems implements [store.Items]. Old values leave the files as described at Erase.
+// PutItems implements [store.Items]. It atomically writes key-value items, and deletes those whose Value is empty. The
+// bytes of an old value stay on disk for a while; see [Store.Erase].
 func (s *Store) PutItems(ctx context.Context, district string, items []store.Item) error {
 	if err := store.CheckItems(district, items); err != nil {
 		return err
@@ -132,7 +142,8 @@ func (s *Store) PutItems(ctx context.Context, district string, items []store.Ite
 	return err
 }
 
-// PutDefinitions implements [store.Definitions].
+// PutDefinitions implements [store.Definitions]. It atomically stores published procedure files, and skips any that are
+// already stored.
 func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definition) error {
 	if err := store.CheckDefinitions(definitions); err != nil {
 		return err
@@ -159,14 +170,16 @@ func (s *Store) PutDefinitions(ctx context.Context, definitions []store.Definiti
 	if err != nil {
 		return err
 	}
-	// One of the versions exists with other rules, so none was stored. Putting the same definition again succeeds.
+	// The SQL function stores nothing if one of the versions already exists with different rules.
 	if !stored {
 		return fmt.Errorf("the procedure version already exists: %w", store.ErrConflict)
 	}
 	return nil
 }
 
-// Lease implements [store.Leases]. The wall clock is the server's.
+// Lease implements [store.Leases]. It acquires or renews the right of one engine instance (the owner) to do a
+// district's background work. It returns a fencing token, which increases whenever the lease gets a new owner. The
+// lifetime is measured by the database server's clock.
 func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life time.Duration) (fence int64, err error) {
 	if err := store.CheckLease(owner, life); err != nil {
 		return 0, err
@@ -186,23 +199,29 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 	return fence, nil
 }
 
-// summariesStatement implements [sqlstore.Dialect.Summaries].
+// summariesStatement returns the SQL statement that lists the case summaries for query. If only open cases can match,
+// it rewrites the generic statement so that PostgreSQL does not scan the far more numerous ended cases. It implements
+// [sqlstore.Dialect.Summaries].
 func summariesStatement(query *store.SummaryQuery) string {
 	if !sqlstore.OnlyOpen(query) {
 		return sqlstore.SQLSummaries
 	}
 
-	// The partial index summary_due has the open cases in this order. The statement must repeat its condition.
+	// The partial index summary_due lists the open cases by due date. PostgreSQL uses it only if the statement repeats
+	// the index's condition.
 	if query.Order == store.ByDue {
 		return strings.Replace(sqlstore.SQLSummaries, "summary where", "summary where outcome = '' and", 1)
 	}
 
-	// In any other order, read from the district's open cases, which the prefix selects under the name summary.
+	// For any other order, select the open cases first, in a WITH clause named "summary", and query that instead of the
+	// table.
 	fromOpenCases := strings.Replace(sqlstore.SQLSummaries, "motcua.summary where district_id = $1 and", "summary where", 1)
 	return sqlOpenCasesFirst + fromOpenCases
 }
 
-// Summarise implements [store.Summaries].
+// Summarise implements [store.Summaries]. It writes case summaries, which a background task (the reader) has computed
+// from a district's log. In the same transaction, it records the task's new position in that log, as [Store.SetCursor]
+// does.
 func (s *Store) Summarise(ctx context.Context, district, reader string, from, to int64, rows []store.Summary) error {
 	if err := store.CheckSummaries(district, reader, from, to, rows); err != nil {
 		return err
@@ -227,8 +246,8 @@ func (s *Store) Summarise(ctx context.Context, district, reader string, from, to
 	return cursorError(result, district, reader, from)
 }
 
-// summaryTypes are the element types of the arrays that summarise_v4 takes, with a line for each paragraph of
-// putSummary.
+// summaryTypes lists the PostgreSQL type of each column of a case summary. The SQL function summarise_v4 writes many
+// summaries at once, and takes one array for each column. The order must match putSummary, which fills those arrays.
 var summaryTypes = [...]oid.Oid{
 	oid.T_uuid, oid.T_int8, oid.T_int8, oid.T_timestamptz,
 	oid.T_text, oid.T_text, oid.T_text, oid.T_text, oid.T_text, oid.T_text,
@@ -237,8 +256,9 @@ var summaryTypes = [...]oid.Oid{
 	oid.T_timestamptz, oid.T_text, oid.T_text, oid.T_timestamptz, oid.T_text,
 }
 
-// putSummary appends one element for a summary to each column. A missing RefreshAt or Due becomes a date in the far
-// future, because it must sort after the real ones. Any other zero time becomes NULL.
+// putSummary appends each field of summary to the array for its column, so that many summaries can be written in one
+// SQL call. A zero RefreshAt or Due is stored as a date in the far future, so that it sorts after real dates. Any other
+// zero time is stored as NULL.
 func putSummary(columns []array, summary *store.Summary) {
 	columns[0].id(summary.Case)
 	columns[1].int(summary.Seq)
@@ -269,8 +289,12 @@ func putSummary(columns []array, summary *store.Summary) {
 	columns[22].text(summary.WorklistRow)
 }
 
-// Erase implements [store.PrivateValues]. The values become unreadable at once. Their bytes leave
-// the table at its next vacuum, and the write-ahead log, its archive and backups when those expire.
+// Erase implements [store.PrivateValues]. It deletes a case's personal values, and returns how many it deleted. The
+// through parameter is the sequence number of the last journal entry whose values are deleted. If names are given, only
+// values with those names are deleted.
+//
+// The values become unreadable at once. Their bytes remain in the table's files until its next vacuum, and in the
+// write-ahead log, the log's archive and backups until those expire.
 func (s *Store) Erase(ctx context.Context, district string, id uuid.UUID, through int64, names ...string) (int, error) {
 	list := array{elem: oid.T_text}
 	for _, name := range names {
@@ -279,7 +303,8 @@ func (s *Store) Erase(ctx context.Context, district string, id uuid.UUID, throug
 	return call[int](ctx, s, sqlErase, sqlstore.DistrictID(district), id, through, list.bytes())
 }
 
-// SetSecret implements [store.PrivateValues].
+// SetSecret implements [store.PrivateValues]. It replaces a district's secret key, so that a district copied from
+// another database keeps its key. It returns ErrConflict if the district already has journal entries.
 func (s *Store) SetSecret(ctx context.Context, district string, secret []byte) error {
 	if err := store.CheckSecret(secret); err != nil {
 		return err

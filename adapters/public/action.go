@@ -13,10 +13,13 @@ func actionURL(c *applicant.Case, action applicant.Action) string {
 	return caseURL(c.Number) + "/actions/" + action.ID
 }
 
-// act shows and takes the form of an action.
+// act handles GET and POST for the form of an action: something that the applicant can do in their case, such as
+// sending missing documents or withdrawing. The URL holds the action's id. If the action is out of date, act redirects
+// to the case's page, which explains that nothing was sent.
 func (req *request) act(own *ownCase) error {
 	id := req.r.PathValue("id")
-	do := func(_ string, input map[string]any) (applicant.Case, error) { // the action's id makes it idempotent
+	// Ignore the form's id, because the action's id already makes Do idempotent.
+	do := func(_ string, input map[string]any) (applicant.Case, error) {
 		return own.client.Do(req.ctx(), own.Number, id, input)
 	}
 	task := &submission{place: own.DistrictTitle, back: req.backToCase(own), client: own.client, send: do}
@@ -31,7 +34,7 @@ func (req *request) act(own *ownCase) error {
 		err = req.sendAgain(task)
 	}
 
-	// The action has been used with other answers, or the office no longer asks the same.
+	// A conflict means that the action was already sent with different answers, or that the case has changed.
 	if errors.Is(err, errs.ErrConflict) {
 		return req.redirect(caseURL(own.Number) + "?" + staleQuery)
 	}
@@ -51,10 +54,13 @@ func findAction(c *applicant.Case, id string) (_ applicant.Action, ok bool) {
 	return actions[i], true
 }
 
-// sendAgain answers a request for an action that the case does not have now. If the applicant has pressed the last
-// button twice, the second request is a retry, and ends as the first did.
+// sendAgain handles a request for an action that the case no longer offers. For example, an applicant presses "send"
+// twice to withdraw a case, and the case is already withdrawn when the second request arrives.
+//
+// sendAgain submits the answers anyway. The engine recognises the repeat, so the applicant sees the same confirmation
+// as for the first request. A POST from any other button gets ErrConflict, and a GET is redirected to the case's page.
 func (req *request) sendAgain(task *submission) error {
-	if req.r.Method != http.MethodPost { // as after the browser's Back button
+	if req.r.Method != http.MethodPost { // for example, after the browser's Back button
 		return req.redirect(task.back.URL)
 	}
 

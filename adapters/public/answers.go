@@ -17,42 +17,48 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The name of an input is that of its field, after a prefix that says how to read it. So a retry can be read even when
-// its action and form have gone.
+// Prefixes for the names of HTML inputs. An input's name is a prefix followed by the name of its field, such as
+// "number.area". The prefix says how to parse the value, so a repeated POST can be parsed even when the form's
+// definition is no longer available.
 const (
 	valuePrefix  = "value."  // text or a choice
-	numberPrefix = "number." // a number, as the page's language writes it
+	numberPrefix = "number." // a number, in the notation of the page's language
 	filePrefix   = "file."   // a file that is being uploaded
-	keptPrefix   = "kept."   // a file that is stored already: the id of its upload, a space and its name
+	keptPrefix   = "kept."   // a file uploaded earlier; the value is the upload's id, a space and the file name
 )
 
-// The button that was pressed gives the step. Any other step, or none, only shows the form again.
+// Values of the form input "step", which says which button the applicant pressed. With any other value, or none, the
+// form is just shown again.
 const (
 	stepCheck = "check"
 	stepSend  = "send"
 )
 
-// Limits on a posted form. Only its text and the headers of one part are held in memory.
+// Limits on a posted multipart form. Files are streamed, so only the form's text and the headers of one part are held
+// in memory.
 const (
 	maxTextBytes   = 256 << 10
 	maxHeaderBytes = 16 << 10
 	maxFormParts   = 500
-	maxFormBytes   = 256 << 20 // more than an applicant may upload
+	maxFormBytes   = 256 << 20 // the whole body; more than an applicant is allowed to upload
 )
 
 var errFormTooLarge = errors.New("the form is too large")
 
-// answers are the content of a form.
+// answers holds what an applicant has entered in a form, and the error messages to show with it. The formID field
+// identifies the form across requests, so that sending it twice has no further effect. The step field says which button
+// was pressed.
 type answers struct {
 	formID   string
 	step     string
-	values   url.Values        // by the name of the input
-	problems map[string]string // by the name of the field; "" for the whole form
-	files    map[string]int    // how many files the request has brought, by the name of the field
+	values   url.Values        // keyed by the name of the HTML input, including its prefix
+	problems map[string]string // error messages, keyed by field name; the key "" is for the whole form
+	files    map[string]int    // the number of files in this request, keyed by field name
 }
 
-// addProblem notes what is wrong with a field. The first problem stays: a document that is missing because its file
-// was refused should say why it was.
+// addProblem records an error message for a form field, or for the whole form if field is "". Only a field's first
+// message is kept, because later ones may be mere consequences. For example, a file that is rejected as too large also
+// leaves its field empty.
 func (a *answers) addProblem(field, text string) {
 	if a.problems == nil {
 		a.problems = map[string]string{}
@@ -62,8 +68,11 @@ func (a *answers) addProblem(field, text string) {
 	}
 }
 
-// input returns the answers as the input of a command. Every value is a list, since a list of one counts as its
-// element.
+// input converts an applicant's answers to the input of an engine command, keyed by field name. Every value is a
+// []string, even for a single answer, because the engine accepts both forms.
+//
+// The name of each answer has a prefix that says how to convert it, as in "number.area". An uploaded file (keptPrefix)
+// becomes its upload id. A number is parsed as it is written in the page's language, which may use a decimal comma.
 func (a *answers) input(lang i18n.Lang) map[string]any {
 	input := map[string]any{}
 	for name, values := range a.values {
@@ -74,7 +83,8 @@ func (a *answers) input(lang i18n.Lang) map[string]any {
 			case keptPrefix:
 				values[i], _, _ = strings.Cut(text, " ")
 			case numberPrefix:
-				if number, ok := i18n.ParseNumber(text, lang); ok { // or else the engine judges it as it was typed
+				// If the text is not a number, leave it for the engine to validate.
+				if number, ok := i18n.ParseNumber(text, lang); ok {
 					values[i] = number
 				}
 			}
@@ -84,8 +94,9 @@ func (a *answers) input(lang i18n.Lang) map[string]any {
 	return input
 }
 
-// readAnswers reads a posted form, and stores its files as they arrive. What cannot be read or stored becomes a
-// problem, so that the rest is not lost.
+// readAnswers parses the form that an applicant has posted, and stores its files as they arrive. It never fails. If a
+// part cannot be read or stored, the result has an error message for the applicant, and keeps the other answers so that
+// they need not be typed again.
 func (req *request) readAnswers(task *submission) *answers {
 	given := &answers{values: url.Values{}, files: map[string]int{}}
 	posted := url.Values{}
@@ -95,8 +106,9 @@ func (req *request) readAnswers(task *submission) *answers {
 
 	given.formID = posted.Get("form")
 	given.step = posted.Get("step")
-	// An input that was left empty, or a file that was not stored, is no answer. The button that removes a kept file
-	// posts that file's value as "remove". Inputs without one of the prefixes, such as "step", are no answers either.
+	// Keep only the inputs that hold answers, which are those with a prefix. Drop blank values, which include files
+	// that were not stored. Also drop the file whose Remove button was pressed; that button posts the file's value as
+	// "remove".
 	isDropped := func(text string) bool { return strings.TrimSpace(text) == "" || text == posted.Get("remove") }
 	for name, values := range posted {
 		hasPrefix := func(prefix string) bool { return strings.HasPrefix(name, prefix) }
@@ -110,8 +122,12 @@ func (req *request) readAnswers(task *submission) *answers {
 	return given
 }
 
-// readParts adds the inputs of a multipart form to posted, each stored file as if it had been kept. It notes in given
-// why a file was not stored.
+// readParts streams the request's multipart form, and adds each input's value to the posted map. An uploaded file is
+// stored at once, and the map gets a reference to it. If a file cannot be stored, an error message is added to the
+// applicant's answers.
+//
+// It returns an error if the form is malformed or too large. The values that were read before the error stay in the
+// map.
 func (req *request) readParts(task *submission, posted url.Values, given *answers) error {
 	body := &io.LimitedReader{R: web.ReceiveUpload(req.w, req.r, maxFormBytes)}
 	req.r.Body = io.NopCloser(body)
@@ -122,10 +138,10 @@ func (req *request) readParts(task *submission, posted url.Values, given *answer
 
 	room := int64(maxTextBytes)
 	for range maxFormParts {
-		// Left alone, package multipart would hold 10 MB of a part's headers.
+		// Limit the size of the part's headers, because package multipart would otherwise buffer up to 10 MB of them.
 		body.N = maxHeaderBytes
 		part, err := parts.NextPart()
-		if body.N == 0 { // the limit looks like the end of the form
+		if body.N == 0 { // check this first, because reaching the limit looks like EOF
 			return errFormTooLarge
 		}
 		if err == io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
@@ -134,7 +150,7 @@ func (req *request) readParts(task *submission, posted url.Values, given *answer
 		if err != nil {
 			return err
 		}
-		body.N = math.MaxInt64 // the limit is for headers, and readPart reads the content
+		body.N = math.MaxInt64 // lift the limit, which applies only to the headers
 
 		name, value, err := req.readPart(task, part, room, given)
 		if err != nil {
@@ -149,7 +165,12 @@ func (req *request) readParts(task *submission, posted url.Values, given *answer
 	return errFormTooLarge
 }
 
-// readPart reads a part to its end, or until its text exceeds room.
+// readPart reads one part of an applicant's multipart form, and returns the input's name and value. The room parameter
+// is the number of bytes of text that the form may still have. readPart reads at most one byte more, so that the caller
+// can detect an excess.
+//
+// If the part is a file, readPart stores it, and returns a hidden input that refers to the stored file. If the file
+// cannot be stored, the value is "", and an error message is added to the applicant's answers.
 func (req *request) readPart(
 	task *submission, part *multipart.Part, room int64, given *answers,
 ) (name, value string, err error) {
@@ -159,16 +180,20 @@ func (req *request) readPart(
 		return part.FormName(), string(text), err
 	}
 
-	// A file input in which nothing was chosen has no file name. Nothing is stored for a field that takes no file.
+	// The file name is empty if the applicant chose no file. Also ignore a file that is sent for a field that takes
+	// none.
 	field := task.fields.Field(document)
 	if part.FileName() != "" && field != nil && field.IsDocument() {
 		value = req.store(task, field, part, given)
 	}
-	_, err = io.Copy(io.Discard, part) // the rest of a file that was not stored
+	_, err = io.Copy(io.Discard, part) // skip whatever was not stored
 	return keptPrefix + document, value, err
 }
 
-// store uploads a file, and returns the value that keeps it in the form. If it cannot, it notes why and returns "".
+// store saves a file that the applicant has uploaded for a form field. It returns the upload's id and the file name,
+// separated by a space. The form carries that value in a hidden input until it is sent.
+//
+// If the file is rejected or cannot be saved, store adds an error message to the applicant's answers, and returns "".
 func (req *request) store(task *submission, field *view.FormField, part *multipart.Part, given *answers) string {
 	given.files[field.Name]++
 	if given.files[field.Name] > field.MaxItems {
@@ -180,9 +205,9 @@ func (req *request) store(task *submission, field *view.FormField, part *multipa
 	content := &watchedReader{Reader: http.MaxBytesReader(nil, part, field.MaxBytes)}
 	upload, err := task.client.Upload(req.ctx(), part.FileName(), content)
 
-	// The engine does not know the field, and advises a PDF or JPEG instead of a file of unknown type. Unless the field
-	// takes both, that would mislead, so its own limits are named. An empty file is ErrInvalid too, but not for its
-	// type, and keeps the engine's message.
+	// The engine's error for a file of unknown type advises sending a PDF or JPEG. If this field does not accept both,
+	// show the field's own limits instead. An empty file is also ErrInvalid, but keeps the engine's message, because
+	// its type is not the problem.
 	accepts := func(kind procedure.FileType) bool { return slices.Contains(field.Accept, kind.MediaType()) }
 	takesAdvisedTypes := accepts(procedure.PDF) && accepts(procedure.JPEG)
 
@@ -191,7 +216,7 @@ func (req *request) store(task *submission, field *view.FormField, part *multipa
 		limit := procedure.Size(field.MaxBytes).String()
 		given.addProblem(field.Name, req.tr("The file «%s» is larger than %s.", part.FileName(), limit)+" "+
 			req.tr("Scan or photograph it at a lower quality, or send each page as a file of its own."))
-	case content.err != nil: // the sender has failed, and not the server
+	case content.err != nil: // reading from the client failed, which is not a server error
 		given.addProblem(field.Name, req.tr("The file «%s» did not finish uploading.", part.FileName()))
 	case errors.Is(err, errs.ErrInvalid) && content.hasContent && !takesAdvisedTypes:
 		given.addProblem(field.Name, req.tr("The file «%s» is of a type that we cannot take. %s", part.FileName(), field.Limits))
@@ -203,7 +228,8 @@ func (req *request) store(task *submission, field *view.FormField, part *multipa
 	return ""
 }
 
-// watchedReader remembers whether anything was read, and why reading failed.
+// watchedReader wraps a reader, and records whether it returned any data and which error, other than io.EOF, it failed
+// with. After a failed upload, this distinguishes a file that was empty or cut off from a failure on the server.
 type watchedReader struct {
 	io.Reader
 	hasContent bool
@@ -213,7 +239,7 @@ type watchedReader struct {
 func (r *watchedReader) Read(b []byte) (int, error) {
 	n, err := r.Reader.Read(b)
 	r.hasContent = r.hasContent || n > 0
-	if err != nil && err != io.EOF { // a wrapped EOF is a form that was cut off
+	if err != nil && err != io.EOF { // a wrapped EOF means that the form was cut off
 		r.err = err
 	}
 	return n, err

@@ -9,17 +9,18 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
-// apply shows and takes the form of an application.
+// apply handles GET and POST for the online application form of the procedure that the URL names. Sending the form
+// opens a new case. The applicant must be signed in.
 func (req *request) apply() error {
 	offered, err := req.newOfferPage()
 	if err != nil {
 		return err
 	}
 	about := offerURL(offered.District.District, offered.Offer.Procedure)
-	if offered.ApplyURL == "" { // the offer's page says where to apply instead
+	if offered.ApplyURL == "" { // no online applications; the procedure's page says where to apply
 		return req.redirect(about)
 	}
-	if !req.isSignedIn { // a filing may start a legal time limit, so nobody applies anonymously
+	if !req.isSignedIn { // applying may start a legal time limit, so it cannot be anonymous
 		return req.askToSignIn(offered)
 	}
 
@@ -40,8 +41,8 @@ func (req *request) apply() error {
 		},
 	})
 
-	// The applicant has gone back to a form that opened a case, and has posted it again, to be checked or with other
-	// answers.
+	// A conflict means that this form has already opened a case. The applicant has gone back and posted it again,
+	// either to check it or with different answers.
 	if errors.Is(err, errs.ErrConflict) {
 		page := errorPage{
 			layout: req.newLayout(req.tr("You have already sent this application"), offered.District.Title),
@@ -52,15 +53,17 @@ func (req *request) apply() error {
 	return err
 }
 
-// askToSignIn leads to the sign-in, and from there to the form of an application.
+// askToSignIn responds to a visitor who requests an application form without being signed in. It sends the visitor to
+// the sign-in page, which then returns to the form. A GET is redirected, and a POST gets an error page with a link.
 func (req *request) askToSignIn(offered *offerPage) error {
 	address := signInURL(offered.ApplyURL)
 	if req.r.Method != http.MethodPost {
 		return req.redirect(address)
 	}
 
-	// The session has ended while the form was filled in. A redirect would end at the identity provider, and the page's
-	// Content-Security-Policy lets no form lead to another site, so the button would seem to do nothing.
+	// The session ended while the applicant was filling in the form. Do not redirect: the redirect would end at the
+	// identity provider, and the Content-Security-Policy forbids a form to lead to another site. The button would seem
+	// to do nothing.
 	page := errorPage{
 		layout:    req.newLayout(req.tr("This has not been sent yet"), offered.District.Title),
 		Advice:    req.tr("You are no longer signed in. Please sign in and fill in the form again."),

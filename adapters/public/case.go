@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// casesPage lists the cases of a login.
+// casesPage is the template data for the list of a signed-in applicant's cases.
 type casesPage struct {
 	layout
 	Cases        []listedCase
@@ -25,10 +25,11 @@ type casesPage struct {
 // listedCase is a row of [casesPage].
 type listedCase struct {
 	applicant.Case
-	Filed string // when it was filed, which tells several cases of one procedure apart
+	Filed string // when the case was filed, to distinguish several cases of the same procedure
 }
 
-// showCases lists the cases of the applicant who is signed in. Anybody else is asked for a receipt, or to sign in.
+// showCases serves the list of the signed-in applicant's cases. It redirects any other visitor to the lookup page,
+// where they can enter the details from a receipt or sign in.
 func (req *request) showCases() error {
 	if !req.isSignedIn {
 		return req.redirect("/lookup")
@@ -47,46 +48,53 @@ func (req *request) showCases() error {
 	return req.render(http.StatusOK, "cases.html", page)
 }
 
-// The query of a case's page may report what became of a form.
+// Query parameters that make a case's page report the result of the form that the applicant has just posted.
 const (
-	sentQuery  = "sent"  // it was received
-	staleQuery = "stale" // it was not, because the case had changed
+	sentQuery  = "sent"  // the form was accepted
+	staleQuery = "stale" // the form was rejected because the case had changed
 )
 
-// casePage is the one page of a case: what the applicant must know, what they must do, and their papers.
+// casePage is the template data for the page on which an applicant follows their case. The page shows the case's
+// status, what the office needs from the applicant (Asks), and the documents that the office has issued (Papers).
+//
+// IsSent and IsStale report on the form that the applicant has just posted. It was either sent, or out of date.
 type casePage struct {
 	layout
 	Case            *applicant.Case
 	IsSent, IsStale bool
 	IsRefused       bool
-	IsGranted       bool // a result is known to await its hand-over
-	IsUnderWay      bool // the case is neither ready nor ended
+	IsGranted       bool // the result is ready for collection, and is known not to be a refusal
+	IsUnderWay      bool // the case has not ended, and its result is not ready
 
-	// Lead is the first sentence of the message, which is set large, and Rest the others.
+	// Lead is the first sentence of the case's status message, which is shown in large type. Rest is the remainder.
 	Lead, Rest string
 
-	OriginalDue string // "" unless the date has changed and still matters
+	OriginalDue string // the first due date if it changed or was missed; "" unless IsUnderWay
 	Asks        []ask
-	Stages      []stage // none unless the applicant only has to wait
+	Stages      []stage // a progress indicator; empty unless the applicant only has to wait
 	Papers      []paper
-	// Notice is the latest notice while the case is with the office, unless it is outdated. It may be an invitation,
-	// so it is shown first.
+	// Notice is the office's latest notice to the applicant. It is shown at the top, because it may invite them to an
+	// appointment. It is nil unless the applicant is waiting for the office and the notice is still current.
 	Notice *paper
-	// Downloads are the files that matter now: all of the decision or, during an ask, the latest paper, such as a draft.
+	// Downloads are the files that get a prominent button. These are the files of the result, or a file such as a draft
+	// that the applicant may have to respond to.
 	Downloads []paper
-	Actions   []link // those that no ask holds
+	Actions   []link // what the applicant can do without being asked, such as withdrawing
 
-	Code  string    // for a login, which may have no receipt yet
+	Code  string    // the receipt's access code; set only for an applicant who has signed in
 	Hours []openDay // when the desk is open
-	Dial  string    // the digits of its telephone number
-	// CanBring says that documents are awaited, which the desk takes. CanSend says that these pages take them too.
+	Dial  string    // the desk's telephone number, for a "tel:" link
+	// CanBring is true if the office is waiting for documents, which the applicant can bring to the desk. CanSend is
+	// true if they can also be sent online.
 	CanBring, CanSend bool
-	// WithdrawsAtDesk says that the case is under way and was opened with a receipt. Officers can read its code, so a
-	// receipt cannot withdraw a case.
+	// WithdrawsAtDesk shows a note that the case can be withdrawn only at the desk. It is set for a visitor who entered
+	// the receipt's code instead of signing in. Officers can read that code too, so it is not enough to withdraw a
+	// case.
 	WithdrawsAtDesk bool
 }
 
-// ask is something that the office awaits from the applicant. It has either a Form, or links to its actions.
+// ask is the template data for something that the office needs from the applicant, such as missing documents or a fee.
+// The page shows either Form inline, or Links to the pages on which the applicant can respond.
 type ask struct {
 	applicant.Ask
 	DueText string
@@ -94,13 +102,15 @@ type ask struct {
 	Links   []link
 }
 
-// stage is a past, current or future part of the way, as an applicant sees it.
+// stage is one item in the progress indicator of a case's page, such as "Received" or "Being processed". A stage with
+// neither IsCurrent nor IsAhead is complete.
 type stage struct {
 	Title, Note        string
 	IsCurrent, IsAhead bool
 }
 
-// openDay is a day on which the desk is open. Its hours are apart, so that a narrow page does not break a line in them.
+// openDay is one line of the front desk's opening hours. Hours is a separate field so that the template can prevent a
+// line break within it on a narrow screen.
 type openDay struct {
 	Day, Hours string
 }
@@ -110,6 +120,8 @@ type paper struct {
 	Day, Remark string
 }
 
+// showCase serves the page on which an applicant follows their case: its status, what the office needs from them, and
+// the documents that the office has issued.
 func (req *request) showCase(own *ownCase) error {
 	now, err := req.engine.Now(req.ctx())
 	if err != nil {
@@ -133,32 +145,35 @@ func (req *request) showCase(own *ownCase) error {
 	}
 
 	page.Lead, page.Rest = cutSentence(own.Message)
-	if !own.isByReceipt { // whoever came with a receipt has the code already
+	if !own.isByReceipt { // a visitor who used the receipt already has the code
 		page.Code = own.Code
 	}
-	// Awaited documents can be brought to the desk. They can be sent online only if their ask has an action.
+	// The applicant can always bring requested documents to the desk. Sending them online needs an action, which is a
+	// form that the office's request (an Ask) may offer.
 	if i := slices.IndexFunc(own.Asks, func(a applicant.Ask) bool { return len(a.Documents) > 0 }); i >= 0 {
 		page.CanBring = true
 		page.CanSend = len(own.Asks[i].Actions) > 0
 	}
 
-	// A refusal that awaits collection has the status Ready too, and no outcome yet, so it is recognised by its slip.
+	// The status Ready does not say whether the result is a refusal, so look for a refusal among the issued documents
+	// (Papers).
 	page.IsRefused = slices.ContainsFunc(own.Papers, func(p applicant.Paper) bool {
 		return p.Kind == string(view.SlipRefusal)
 	})
-	// A confidential case has no slips here, so what it has ready may be a refusal.
+	// A confidential case lists no documents, so a refusal cannot be ruled out.
 	page.IsGranted = own.Status == applicant.Ready && !page.IsRefused && !own.IsConfidential
 
-	// Promised is nil if no time limit runs. Once the case is ready or has ended, the first promise is of no use.
+	// Show the original due date if the date has changed, or if the case is late and no time limit is running (Promised
+	// is nil). The date no longer matters once the case is ready or has ended.
 	hasNewDate := own.Promised != nil && own.OriginalDue != nil && !own.Promised.Equal(*own.OriginalDue)
 	isLateWithoutDate := own.Late && own.Promised == nil
 	if isUnderWay && (hasNewDate || isLateWithoutDate) {
 		page.OriginalDue = req.due(&own.Case, own.OriginalDue, now)
 	}
 
-	// An applicant who only has to wait is shown the stages. One who is asked for something gets the latest paper,
-	// which comes first, if that is a file: it may be a draft that the ask is about. Once the case is ready or has
-	// ended, they get the files of the result.
+	// If the applicant only has to wait, show the progress. If the office needs something, offer the latest paper
+	// (Papers[0]) if it is a file, because it may be a draft that the request is about. Once the case is ready or has
+	// ended, offer the files of the result.
 	isWithOffice := isUnderWay && len(own.Asks) == 0
 	switch {
 	case isWithOffice:
@@ -178,7 +193,8 @@ func (req *request) showCase(own *ownCase) error {
 	return req.render(http.StatusOK, "case.html", page)
 }
 
-// cutSentence returns the first sentence of a text, and the rest.
+// cutSentence splits text after the first ". ". The first sentence keeps its full stop. If text is a single sentence,
+// rest is "".
 func cutSentence(text string) (first, rest string) {
 	first, rest, hasMore := strings.Cut(text, ". ")
 	if hasMore {
@@ -187,12 +203,14 @@ func cutSentence(text string) (first, rest string) {
 	return first, rest
 }
 
+// asks returns the template data for each thing that the office needs from the applicant, such as missing documents or
+// a fee.
 func (req *request) asks(c *applicant.Case, now time.Time) []ask {
 	asks := make([]ask, len(c.Asks))
 	for i, asked := range c.Asks {
 		asks[i] = ask{Ask: asked, DueText: req.due(c, asked.Due, now)}
 
-		// Most often, the one thing to do is to send documents. That form is then on the page itself.
+		// Usually the only task is to send documents. Put that form directly on the case's page.
 		isOnlySupplement := len(c.Asks) == 1 && len(asked.Actions) == 1 && len(asked.Documents) > 0
 		if isOnlySupplement {
 			action := asked.Actions[0]
@@ -212,6 +230,8 @@ func actionLinks(c *applicant.Case, actions []applicant.Action) []link {
 	return links
 }
 
+// papers returns a link to each document that the office has issued to the applicant, latest first. It adds a remark to
+// a superseded receipt, and to a file that could be mistaken for the result.
 func (req *request) papers(c *applicant.Case) []paper {
 	papers := make([]paper, len(c.Papers))
 	for i, issued := range c.Papers {
@@ -222,7 +242,7 @@ func (req *request) papers(c *applicant.Case) []paper {
 			papers[i].Remark = req.tr("Sent earlier. This is not the result.")
 		}
 
-		// A supplement or a payment may issue another receipt, with a new date. The latest paper comes first.
+		// The office may issue a new receipt, with a new due date, after it gets missing documents or a payment.
 		if isReceipt(issued) && slices.ContainsFunc(c.Papers[:i], isReceipt) {
 			papers[i].Remark = req.tr("Replaced by the later receipt above.")
 		}
@@ -234,7 +254,8 @@ func isNotice(p applicant.Paper) bool { return p.Kind == string(view.SlipNotice)
 
 func isReceipt(p applicant.Paper) bool { return p.Kind == string(view.SlipReceipt) }
 
-// stages returns the way of a case that the office is working on.
+// stages returns the three items of the progress indicator for a case that the office is working on: received, being
+// processed (the current stage), and the result. The first item says "Filed" until an officer has acted on the case.
 func (req *request) stages(c *applicant.Case) []stage {
 	first := stage{Title: req.tr("for_applicant::Received"), Note: req.day(c, c.Received)}
 	work := stage{Title: req.tr("for_applicant::Being processed"), IsCurrent: true}
@@ -249,7 +270,8 @@ func (req *request) stages(c *applicant.Case) []stage {
 	return []stage{first, work, result}
 }
 
-// due formats a due time, or returns "" for nil.
+// due formats one of a case's due times in the page's language, such as "17:00 Friday 25 Dec". It returns "" for a nil
+// time. The year is added if the due time is more than three months in the future.
 func (req *request) due(c *applicant.Case, at *time.Time, now time.Time) string {
 	if at == nil {
 		return ""
@@ -261,7 +283,8 @@ func (req *request) day(c *applicant.Case, at time.Time) string {
 	return timetext.ShortDate(c.Calendar.DateOf(at)).In(req.lang)
 }
 
-// dial returns the digits of a telephone number. Fold drops a plus sign too, so one in front is put back.
+// dial strips the spaces and punctuation from a telephone number, for a "tel:" link. It keeps a leading plus sign, so
+// "+84 (24) 3825-1234" becomes "+842438251234".
 func dial(phone string) string {
 	if strings.HasPrefix(phone, "+") {
 		return "+" + i18n.Fold(phone)
@@ -269,8 +292,12 @@ func dial(phone string) string {
 	return i18n.Fold(phone)
 }
 
-// deskHours says when the desk is next open, and on which days of rest in the coming week the counter is open too.
-// Those lines name no date, because a calendar does not list the weekends that adjoin a holiday.
+// deskHours returns the front desk's opening hours, for a case's page. The first line gives today's hours or, if the
+// desk will not be open again today, those of the next working day.
+//
+// Some districts also open a counter on a weekly day off, such as Saturday. Each such day in the coming week gets
+// another line. That line promises no particular date, because the counter may stay closed on a weekend next to a
+// holiday.
 func (req *request) deskHours(cal *calendar.Calendar, now time.Time) []openDay {
 	weekday := func(day calendar.Date) i18n.Text { return i18n.Weekday(day.Weekday()) }
 	next := cal.DateOf(cal.NextOpen(now))

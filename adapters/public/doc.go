@@ -1,14 +1,19 @@
-// Package public serves the pages for applicants. They list what each district offers, show a case to whoever has
-// its receipt or filed it, take the applicant's answers and files, and hand out the papers that the office has issued.
+// Package public serves the website for applicants. The motcua server mounts it, and a program that embeds the engine
+// can do the same; see [New].
 //
-// Of the engine's clients, the pages use only [applicant.Client], and package signin for the limit on guesses. So they
-// show that a portal needs nothing more. They know no procedure, and draw every form from its [view.Form].
+// On the site, applicants can browse each district's procedures, apply online, and follow a case. They can also send
+// missing documents, and download the documents that the office has issued. A visitor can see a case after entering the
+// number and code from its receipt, or after signing in as the applicant who filed it.
 //
-// Applying is off unless [Config.Login] is set and the district's file has apply_online. In Viet Nam the national
-// portal is the official place to file, so a ward needs its province's consent to switch applying on.
+// The pages reach cases only through [applicant.Client], and use package signin to limit guesses at a receipt's code.
+// They are therefore also an example of how to build your own portal. They contain nothing specific to a procedure:
+// every form is generated from a [view.Form].
 //
-// The pages work without JavaScript, and keep nothing on the server between requests. A receipt is in a cookie, and
-// the answers and the ids of uploaded files travel in the form until it is sent.
+// Online applications are disabled unless [Config.Login] is set and the district's file has apply_online. In Viet Nam
+// the national portal is the official place to apply, so a ward needs its province's consent to enable them.
+//
+// The pages work without JavaScript, and keep no session state on the server. A receipt's number and code are kept in a
+// cookie. A form carries its answers and the ids of its uploaded files until it is sent.
 //
 // The API of this package may change in any release.
 package public

@@ -11,21 +11,23 @@ import (
 
 var errNoPage = &errs.Error{Kind: errs.ErrNotFound, Message: i18n.T("there is no such page")}
 
-// errorPage says that a page cannot be shown, and what to do. Its words depend only on the kind of error.
+// errorPage is the template data for a page that reports an error and advises the applicant what to do. Its wording
+// depends only on the kind of error, never on the error's text.
 type errorPage struct {
 	layout
 	Advice    string
-	Reference string // the id of the request in the server's log, after a failure of the server
-	SignInURL string // "" unless signing in helps
+	Reference string // after a server error, the request's id in the server's log
+	SignInURL string // "" unless signing in would help
 }
 
-// renderError responds with the page for a handler's error. The error's own text is never shown.
+// renderError responds with an error page when a handler has returned err. The HTTP status and the wording depend on
+// the kind of error, and the error's own text is never shown. Server errors are also logged.
 func (req *request) renderError(err error) {
 	_, status := web.Classify(err)
 
 	var page errorPage
 	switch {
-	case status >= http.StatusInternalServerError: // the applicant is not at fault, and the operator needs to know
+	case status >= http.StatusInternalServerError:
 		req.logFailure(err)
 		page.layout = req.newLayout(req.tr("Sorry, something went wrong on our side"), "")
 		page.Advice = req.tr("Please try again in a few minutes. It is safe to send a form again.")
@@ -33,12 +35,12 @@ func (req *request) renderError(err error) {
 	case errors.Is(err, errs.ErrNotFound):
 		page.layout = req.newLayout(req.tr("We cannot find this page"), "")
 		page.Advice = req.tr("The address may be mistyped, or the page may no longer exist.")
-	default: // a denial or a refusal, for example
+	default: // for example, permission was denied or a command was refused
 		page.layout = req.newLayout(req.tr("This cannot be done online"), "")
 		page.Advice = req.tr("Please ask at the one-stop desk.")
 	}
 
-	// If the template fails, nothing has been sent yet, so the title can still go out as plain text.
+	// If the template fails, nothing has been sent yet, so fall back to plain text.
 	if err := req.render(status, "error.html", page); err != nil {
 		http.Error(req.w, page.Title, status)
 	}
@@ -50,15 +52,15 @@ func (req *request) logFailure(err error) {
 	}
 }
 
-// explain returns, as a sentence, why the applicant's client did not do something. A failure of the server is only
-// logged.
+// explain returns a sentence that tells the applicant, in the page's language, why their request failed. For an
+// internal server error, it logs the error and returns a generic message.
 func (req *request) explain(err error) string {
 	if _, status := web.Classify(err); status >= http.StatusInternalServerError {
 		req.logFailure(err)
 		return req.tr("Something went wrong on our side. Please try again in a few minutes.")
 	}
 
-	// The text of a refusal would also name its event and the allowed ones, which are meant for programs.
+	// Show only the reason. The full error text also lists event names, which are meant for programs.
 	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		return sentence(refused.Detail.Reason)
 	}

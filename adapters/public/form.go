@@ -11,47 +11,50 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// maxRadios is the most choices that are shown at once. More become a list that opens.
+// maxRadios is the largest number of choices that are shown as radio buttons. A field with more choices gets a
+// drop-down list.
 const maxRadios = 8
 
-// form is a [view.Form] with its answers, ready to be drawn.
+// form is the template data for an HTML form: the fields of a [view.Form], with the applicant's answers and any error
+// messages.
 type form struct {
-	URL      string // where it is posted
+	URL      string // where the form is posted
 	ID       string
 	Controls []control
-	Problems []link // each leads to its control, unless it concerns the whole form
+	Problems []link // the error messages; each links to its control, unless it is about the whole form
 }
 
-// control is a field with its answer.
+// control is the template data for one field of an HTML form, with its current values and error message.
 type control struct {
 	view.FormField
-	Kind    string   // which template draws it: file, boxes, radios, select, textarea, or else the type of an input
-	Mode    string   // the keyboard that a telephone shows; "" for the usual one
-	Input   string   // the name of the input
-	Values  []string // what the input holds; for a document, the files that are kept
-	Shown   []string // the values, as the page for checking shows them
+	Kind    string   // "file", "boxes", "radios", "select", "textarea", or the type of an <input>, such as "date"
+	Mode    string   // the inputmode attribute, which selects a phone's keyboard; "" for the default
+	Input   string   // the name attribute of the HTML input
+	Values  []string // the raw values; for a document, references to the files uploaded so far
+	Shown   []string // Values, formatted for display
 	Problem string
-	AddURL  string // takes the form and shows it again, scrolled to this control
+	AddURL  string // posting here stores the chosen files, and redisplays the form at this control
 }
 
-// ID returns the id of the control's element.
+// ID returns the id attribute of the control's HTML element.
 func (c *control) ID() string { return "field-" + c.Name }
 
-// Value returns the answer of a control that takes only one, or "".
+// Value returns the value of a single-valued control, or "" if it is empty.
 func (c *control) Value() string { return cmp.Or(c.Values...) }
 
-// Has reports whether a choice is among the answers.
+// Has reports whether value is one of the control's values. The template uses it to mark a choice as selected.
 func (c *control) Has(value string) bool { return slices.Contains(c.Values, value) }
 
-// IsOptional reports whether the field may stay empty, whatever the other answers are.
+// IsOptional reports whether the field may always be left empty, whatever is entered in the other fields.
 func (c *control) IsOptional() bool { return !c.Required && !c.IsConditional }
 
-// newForm returns the form that is posted to address, filled in with the given answers and their problems.
+// newForm returns the template data for an HTML form with the given fields. The controls show the applicant's answers
+// so far, and any error messages. The address parameter is the URL to which the form is posted.
 func (req *request) newForm(fields view.Form, address string, given *answers) *form {
-	// A form keeps its id while it is filled in, so that an application that is sent twice opens one case. There is
-	// none yet on a case's page, or if the posted form was cut off before it.
+	// Keep the form's id across requests, so that an application that is sent twice opens only one case. Generate an id
+	// if there is none yet, as on a case's page or when the POST was cut off before the id.
 	drawn := &form{URL: address, ID: cmp.Or(given.formID, rand.Text())}
-	if problem := given.problems[""]; problem != "" { // it concerns the whole form
+	if problem := given.problems[""]; problem != "" { // an error about the whole form
 		drawn.Problems = append(drawn.Problems, link{Title: problem})
 	}
 
@@ -72,13 +75,14 @@ func (req *request) newForm(fields view.Form, address string, given *answers) *f
 	return drawn
 }
 
-// newControl chooses how a field is asked for.
+// newControl chooses the HTML control for a form field, such as radio buttons, a date picker or a file input. The
+// returned control has no values yet.
 func newControl(field view.FormField) control {
 	input := control{FormField: field, Kind: "text", Input: valuePrefix + field.Name}
 	switch {
 	case field.IsDocument():
 		input.Kind = "file"
-		input.Input = keptPrefix + field.Name // for the stored files; the template adds the input for new ones
+		input.Input = keptPrefix + field.Name // names the files already uploaded; the template adds the file input
 
 	case len(field.Choices) > 0 && field.Type == view.TypeArray: // several may be chosen
 		input.Kind = "boxes"
@@ -94,7 +98,8 @@ func newControl(field view.FormField) control {
 	case field.IsLong:
 		input.Kind = "textarea"
 
-	// An input of the type number would silently drop what it cannot read, and follows the browser's language.
+	// Numbers use a text input, because <input type="number"> silently drops what it cannot parse, and follows the
+	// browser's language instead of the page's.
 	case field.Type == view.TypeInteger:
 		input.Mode = "numeric"
 		input.Input = numberPrefix + field.Name
@@ -105,7 +110,9 @@ func newControl(field view.FormField) control {
 	return input
 }
 
-// show returns a value of a control as people read it.
+// show formats one raw value of a form control for display, as on the page where applicants check their answers. It
+// returns the name of an uploaded file, the title of a choice, or a date in the page's language. Any other value is
+// followed by its unit, if it has one.
 func (req *request) show(input *control, value string) string {
 	if input.IsDocument() {
 		_, name, _ := strings.Cut(value, " ")
@@ -120,7 +127,7 @@ func (req *request) show(input *control, value string) string {
 
 	day, timeOfDay, _ := strings.Cut(value, "T")
 	date, ok := calendar.ParseDate(day)
-	if !ok { // an old browser lets people type anything
+	if !ok { // an old browser has no date picker, and accepts any text
 		return value
 	}
 	return strings.TrimSpace(timeOfDay + " " + req.tr("day_and_year::%s %d", timetext.ShortDate(date), date.Year()))

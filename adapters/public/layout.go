@@ -29,7 +29,8 @@ var templates = web.NewTemplates(templateFiles, template.FuncMap{
 
 func styleSheet() string { return web.Style + slip.Style + ownStyle }
 
-// styleURL returns the address of the style sheet. It has a hash of the content, so browsers can cache it for ever.
+// styleURL returns the URL of the style sheet. The URL contains a hash of the content, so browsers can cache it for
+// ever.
 var styleURL = sync.OnceValue(func() string {
 	sum := sha256.Sum256([]byte(styleSheet()))
 	return fmt.Sprintf("/public/style.%x.css", sum[:6])
@@ -41,20 +42,20 @@ func serveStyle(w http.ResponseWriter, _ *http.Request) {
 	_, _ = io.WriteString(w, styleSheet()) // a failed write means that the client has gone
 }
 
-// layout is what surrounds the content of every page.
+// layout is the template data for the header and footer that all pages share.
 type layout struct {
-	Title          string             // of the browser's tab
-	Place          string             // the title of the district, or "" if the page concerns none
-	OtherLanguages []web.LanguageLink // none in the answer to a form
-	IsSignedIn     bool               // the applicant has a session from a sign-in
-	HasReceipt     bool               // the browser remembers a receipt
+	Title          string             // the HTML <title>
+	Place          string             // the name of the district, or "" if the page is not about one district
+	OtherLanguages []web.LanguageLink // links for switching language; empty in the response to a POST
+	IsSignedIn     bool               // whether the applicant has signed in
+	HasReceipt     bool               // whether a cookie holds the number and code of a receipt
 }
 
 func (req *request) newLayout(title, place string) layout {
 	page := layout{Title: title, Place: place, IsSignedIn: req.isSignedIn}
 	_, page.HasReceipt = req.rememberedReceipt()
 
-	// A link cannot send a form again, so following it would lose the answers.
+	// Offer no language links after a POST. Following one would reload the page with GET, and lose the answers.
 	if req.r.Method != http.MethodPost {
 		page.OtherLanguages = web.OtherLanguages(req.r)
 	}

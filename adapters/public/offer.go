@@ -10,32 +10,34 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// maxDistrictsWithOffers is the most districts whose offers the home page lists. With more, the applicant first
-// chooses a district.
+// maxDistrictsWithOffers is the largest number of districts for which the home page lists procedures directly. If there
+// are more districts, the applicant must first choose one.
 const maxDistrictsWithOffers = 3
 
-// offersPage is the home page, or the page of one district. It has either Districts or Offers.
+// offersPage is the template data for the home page and for a district's page. It lists either Districts to choose
+// from, or Offers: the procedures that the public can apply for.
 type offersPage struct {
 	layout
 	IsHome          bool
 	HasSignInFailed bool
 	CanSignIn       bool
 	IsIncomplete    bool   // some districts cannot be reached now
-	Search          string // what the applicant typed
-	IsPartial       bool   // nothing has all the words of Search
-	IsChoice        bool   // the applicant chooses among Districts, of which the search may have left none
+	Search          string // the text in the search box
+	IsPartial       bool   // nothing matches all the words of Search, so the nearest matches are shown
+	IsChoice        bool   // the page is a list of districts, even if that list is empty
 	Districts       []applicant.District
 	Offers          []districtOffers
-	Pages           web.Pages // of the offers
+	Pages           web.Pages // the pagination of Offers
 }
 
-// districtOffers are the offers of a district that match a search.
+// districtOffers groups the procedures that one district offers to the public, as listed on one page of search results.
 type districtOffers struct {
 	applicant.District
 	Offers []applicant.Offer
 }
 
-// showHome lists the districts or, if there are only a few, their offers.
+// showHome serves the home page, which lists the districts for the applicant to choose from. If there are only a few
+// districts, it lists their procedures directly. The query parameter "q" filters either list.
 func (req *request) showHome() error {
 	all, err := req.login.Districts(req.ctx())
 	if err != nil {
@@ -64,7 +66,7 @@ func (req *request) showHome() error {
 	return req.render(http.StatusOK, "offers.html", page)
 }
 
-// showDistrict lists the offers of one district.
+// showDistrict serves a district's page, which lists the procedures that the public can apply for there.
 func (req *request) showDistrict() error {
 	district, err := req.district()
 	if err != nil {
@@ -75,11 +77,12 @@ func (req *request) showDistrict() error {
 	return req.renderOffers(page, []applicant.District{district})
 }
 
-// renderOffers shows one page of the districts' offers that match the search.
+// renderOffers responds with a list of offers: the procedures that the public can apply for in the given districts. The
+// list is filtered by page.Search, paginated, and grouped by district.
 func (req *request) renderOffers(page offersPage, districts []applicant.District) error {
 	type row struct {
 		applicant.Offer
-		district int // an index of districts
+		district int // an index into districts
 	}
 	var rows []row
 	for i, district := range districts {
@@ -109,7 +112,7 @@ func (req *request) renderOffers(page offersPage, districts []applicant.District
 // compareTitles orders titles alphabetically, ignoring case and accents.
 func compareTitles(a, b string) int { return cmp.Compare(i18n.Fold(a), i18n.Fold(b)) }
 
-// district returns the district that the address names.
+// district returns the district whose id is in the request's URL. It returns ErrNotFound if there is no such district.
 func (req *request) district() (applicant.District, error) {
 	all, err := req.login.Districts(req.ctx())
 	if err != nil {
@@ -121,25 +124,27 @@ func (req *request) district() (applicant.District, error) {
 		return all.Districts[i], nil
 	}
 
-	// The district does not exist, or cannot be reached now. The error of Offers says which.
+	// The district either does not exist or cannot be reached now. Call Offers only to get the error that says which.
 	if _, err := req.login.Offers(req.ctx(), id); err != nil {
 		return applicant.District{}, err
 	}
 	return applicant.District{}, errNoPage
 }
 
-// isApplyingOn reports whether both the district and the server allow applying on these pages.
+// isApplyingOn reports whether online applications are enabled for a district. The district must allow them, and the
+// server must have a way for applicants to sign in.
 func (req *request) isApplyingOn(district applicant.District) bool {
 	return district.ApplyOnline && req.Login != nil
 }
 
-// offerPage says what a procedure needs, costs and takes, and where to apply for it.
+// offerPage is the template data for the page that describes one procedure to the public: the required documents, the
+// fee, the processing time, and where to apply.
 type offerPage struct {
 	layout
 	District  applicant.District
 	Offer     applicant.Offer
-	ApplyURL  string // "" unless the applicant can apply on these pages
-	PortalURL string // the national portal, for a Vietnamese district that takes no applications here
+	ApplyURL  string // the application form; "" if the applicant cannot apply on this site
+	PortalURL string // the national portal; set only for a Vietnamese district that takes no applications here
 }
 
 const nationalPortal = "https://dichvucong.gov.vn"
@@ -152,7 +157,8 @@ func (req *request) showOffer() error {
 	return req.render(http.StatusOK, "offer.html", page)
 }
 
-// newOfferPage returns the page of the offer that the address names.
+// newOfferPage looks up the district and the procedure in the request's URL. It returns the template data for the page
+// that describes the procedure and says where to apply.
 func (req *request) newOfferPage() (*offerPage, error) {
 	district, err := req.district()
 	if err != nil {
@@ -164,8 +170,8 @@ func (req *request) newOfferPage() (*offerPage, error) {
 	}
 
 	page := &offerPage{layout: req.newLayout(offer.Title, district.Title), District: district, Offer: offer}
-	// A procedure that is not Online cannot be filed by the applicants themselves, and its page sends them to the desk.
-	// Where applying is off altogether, a district in Viet Nam refers them to the national portal.
+	// If the procedure is not Online, the page sends applicants to the desk. If online applications are disabled
+	// altogether, a district in Viet Nam refers them to the national portal.
 	isOn := req.isApplyingOn(district)
 	if isOn && offer.Online {
 		page.ApplyURL = offerURL(district.District, offer.Procedure) + "/apply"

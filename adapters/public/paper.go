@@ -13,14 +13,16 @@ func paperURL(c *applicant.Case, issued applicant.Paper) string {
 	return caseURL(c.Number) + "/papers/" + issued.ID
 }
 
-// slipPage shows a slip for reading and printing.
+// slipPage is the template data for the page that displays a slip: a printable form that the office issues to the
+// applicant, such as a receipt.
 type slipPage struct {
 	layout
 	Sheet slip.Sheet
 	Back  link
 }
 
-// showPaper sends a file as a download, or shows a slip.
+// showPaper serves one of the documents that the office has issued to the applicant, selected by the id in the URL. A
+// file is sent as a download. A slip (a printable form, such as a receipt) is shown as a page.
 func (req *request) showPaper(own *ownCase) error {
 	id := req.r.PathValue("id")
 	i := slices.IndexFunc(own.Papers, func(p applicant.Paper) bool { return p.ID == id })
@@ -45,6 +47,7 @@ func (req *request) download(own *ownCase, id string) error {
 	return nil
 }
 
+// showSlip serves a printable form that the office has issued to the applicant, such as a receipt, as an HTML page.
 func (req *request) showSlip(own *ownCase, issued applicant.Paper) error {
 	filled, err := own.client.Slip(req.ctx(), own.Number, issued.ID)
 	if err != nil {

@@ -12,13 +12,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// request is one request for a page. The handlers are its methods.
+// request holds the state of one HTTP request. The page handlers are its methods.
 type request struct {
 	*server
 	w    http.ResponseWriter
 	r    *http.Request
 	lang i18n.Lang
-	// login acts for the applicant who is signed in. If nobody is, it reads only districts and offers.
+	// login is the engine client that acts for the visitor. If the visitor has not signed in, the client can only read
+	// public information: the districts and their procedures.
 	login      *applicant.Client
 	isSignedIn bool
 }
@@ -39,18 +40,20 @@ func (req *request) ctx() context.Context { return req.r.Context() }
 
 func (req *request) tr(msg i18n.Msg, args ...any) string { return msg.In(req.lang, args...) }
 
-// render responds with a page. Nothing is sent if the template fails.
+// render executes the named template with model, and sends the result with the given HTTP status. If the template
+// fails, nothing is sent.
 func (req *request) render(status int, name string, model any) error {
 	return templates.Respond(req.w, req.r, status, name, req.lang, model)
 }
 
-// redirect sends the browser to another page. It returns nil, so that a handler can end with it.
+// redirect responds with 303 See Other. It always returns nil, so that a handler can end with "return
+// req.redirect(...)".
 func (req *request) redirect(to string) error {
 	http.Redirect(req.w, req.r, to, http.StatusSeeOther)
 	return nil
 }
 
-// signInURL returns the address at which an applicant signs in, and then goes on to the page next.
+// signInURL returns the URL of the applicants' sign-in page. The next parameter is the page to return to afterwards.
 func signInURL(next string) string { return "/public/sign-in?next=" + url.QueryEscape(next) }
 
 func districtURL(district string) string { return "/public/districts/" + url.PathEscape(district) }

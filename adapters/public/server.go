@@ -14,30 +14,30 @@ import (
 
 // Config configures the handler that [New] returns.
 type Config struct {
-	// Access limits the guesses at the code of a receipt. Required.
+	// Access rate-limits attempts to guess the access code on a receipt. It is required.
 	Access *signin.Access
-	// Login returns the id of the applicant who is signed in, from the context of a request. If it is nil, nobody
-	// can apply, and the pages offer no sign-in.
+	// Login returns the id of the signed-in applicant, given a request's context. The result ok is false if nobody is
+	// signed in. If Login is nil, the pages offer neither sign-in nor online applications.
 	Login func(context.Context) (id string, ok bool)
-	// PublicURL is the server's address, for the QR code on a slip. If it is empty, the address is taken from the
-	// request.
+	// PublicURL is the server's external URL, which goes into the QR code on a receipt or other printable form. If it
+	// is empty, the URL is derived from the request.
 	PublicURL string
 	// Log receives a record for each page that fails, without personal data. If it is nil, nothing is logged.
 	Log *slog.Logger
 }
 
-// server is the state that requests share.
+// server holds the state that all requests share.
 type server struct {
 	Config
 	engine *engine.Engine
 }
 
-// New returns the handler of /lookup, /public and the paths below /public. It is safe for concurrent use. The caller
-// still owns the engine and must call its Run method.
+// New returns the HTTP handler of the website for applicants. It serves /lookup, /public and the paths below /public,
+// and is safe for concurrent use. The caller still owns the engine, and must call its Run method.
 //
-// The handler is for httpapi.Config.Public, and responds with status 500 to a request that has not passed through
-// package httpapi. That package guards against cross-site requests, forbids caching and referrers, limits the requests
-// in progress, and signs applicants in and out.
+// The handler must be installed as httpapi.Config.Public, and responds with status 500 if it is served in any other
+// way. It relies on package httpapi to block cross-site requests, forbid caching and referrers, limit concurrent
+// requests, and sign applicants in and out.
 func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	if eng == nil || config.Access == nil {
 		return nil, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("the engine or Config.Access is missing")}
@@ -49,27 +49,26 @@ func New(eng *engine.Engine, config Config) (http.Handler, error) {
 	mux.HandleFunc("GET "+styleURL(), serveStyle)
 	mux.Handle("/", s.handle(func(*request) error { return errNoPage }))
 
-	// offer.go
 	mux.Handle("GET /public", s.handle((*request).showHome))
 	mux.Handle("GET /public/districts/{district}", s.handle((*request).showDistrict))
 	mux.Handle("GET /public/districts/{district}/offers/{procedure}", s.handle((*request).showOffer))
 
-	// apply.go
 	mux.Handle("GET /public/districts/{district}/offers/{procedure}/apply", s.handle((*request).apply))
 	mux.Handle("POST /public/districts/{district}/offers/{procedure}/apply", s.handle((*request).apply))
 
-	mux.Handle("GET /lookup", s.handle((*request).lookUp))                                 // receipt.go
-	mux.Handle("POST /lookup", s.handle((*request).lookUpTyped))                           // receipt.go
-	mux.Handle("GET /public/cases", s.handle((*request).showCases))                        // case.go
-	mux.Handle("GET /public/cases/{case}", s.handleCase((*request).showCase))              // case.go
-	mux.Handle("GET /public/cases/{case}/papers/{id}", s.handleCase((*request).showPaper)) // paper.go
-	mux.Handle("GET /public/cases/{case}/actions/{id}", s.handleCase((*request).act))      // action.go
-	mux.Handle("POST /public/cases/{case}/actions/{id}", s.handleCase((*request).act))     // action.go
+	mux.Handle("GET /lookup", s.handle((*request).lookUp))
+	mux.Handle("POST /lookup", s.handle((*request).lookUpTyped))
+	mux.Handle("GET /public/cases", s.handle((*request).showCases))
+	mux.Handle("GET /public/cases/{case}", s.handleCase((*request).showCase))
+	mux.Handle("GET /public/cases/{case}/papers/{id}", s.handleCase((*request).showPaper))
+	mux.Handle("GET /public/cases/{case}/actions/{id}", s.handleCase((*request).act))
+	mux.Handle("POST /public/cases/{case}/actions/{id}", s.handleCase((*request).act))
 	return behindHTTPAPI(mux), nil
 }
 
-// behindHTTPAPI refuses the requests that have not passed through package httpapi, which gives each an id. Without its
-// protection the pages would seem to work, while other sites could send their forms and caches could keep their cases.
+// behindHTTPAPI wraps a handler so that it rejects any request that has not passed through package httpapi, which gives
+// every request an id. This exposes a wrong setup. Without httpapi the pages would seem to work, but other sites could
+// forge form submissions, and caches could store applicants' cases.
 func behindHTTPAPI(pages http.Handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if web.RequestOf(r.Context()).ID == "" {
@@ -80,10 +79,11 @@ func behindHTTPAPI(pages http.Handler) http.HandlerFunc {
 	}
 }
 
-// handle adapts the handler of a page. If the handler returns an error, the error page is rendered.
+// handle converts a page handler to an http.HandlerFunc. If the page handler returns an error, the visitor gets an
+// error page.
 func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if web.SwitchLanguage(w, r) { // the request only chose a language, and has been answered
+		if web.SwitchLanguage(w, r) { // the request only changed the language, and the response has been sent
 			return
 		}
 

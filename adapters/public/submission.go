@@ -12,19 +12,23 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// submission is an application or an action. The applicant fills in its form, checks the answers and sends them.
+// submission describes a form that an applicant sends to the office. It is either a new application or an action on an
+// existing case, such as sending missing documents. Both follow the same sequence: fill in the form, check the answers,
+// and send them.
 type submission struct {
-	title  string // the heading of its pages
-	place  string // the title of the district
-	back   link   // to the page that offers it
-	button string // the text of the button that sends it
+	title  string // the heading of the form's pages
+	place  string // the name of the district
+	back   link   // the link back to the procedure's or the case's page
+	button string // the label of the send button
 	fields view.Form
-	client *applicant.Client // stores its files
-	// send gives the input to the engine. formID stays the same while one form is filled in and sent.
+	client *applicant.Client // used to upload files
+	// send submits the answers to the engine. The formID parameter is an idempotency key, which stays the same while
+	// one form is filled in and sent.
 	send func(formID string, input map[string]any) (applicant.Case, error)
 }
 
-// submissionPage is the form of an errand, or the page for checking its answers.
+// submissionPage is the template data both for a form and for the page on which the applicant checks their answers
+// before sending them.
 type submissionPage struct {
 	layout
 	Heading string
@@ -33,8 +37,12 @@ type submissionPage struct {
 	Form    *form
 }
 
-// fillIn takes an errand one step further. A conflict is left to the caller. After any other refusal or failure, the
-// form comes back with its answers and files.
+// fillIn handles one request in the sequence by which an applicant fills in a form, checks the answers and sends them.
+// A GET shows the empty form. For a POST, the button that was pressed decides whether the answers are checked, sent, or
+// shown for editing.
+//
+// If checking or sending fails, the form is shown again with its answers, files and error messages. If the form is out
+// of date or was already sent, fillIn instead returns ErrConflict for the caller to explain.
 func (req *request) fillIn(task *submission) error {
 	if req.r.Method != http.MethodPost {
 		blank := &answers{formID: rand.Text()}
@@ -46,8 +54,8 @@ func (req *request) fillIn(task *submission) error {
 
 	given := req.readAnswers(task)
 	var err error
-	// Answers with a problem, such as a lost file, are not sent, because the engine might accept the rest. They get
-	// the form again, and so does a button that only adds or removes a file, or leads back from the check.
+	// Do not send answers that already have an error, such as a lost file, because the engine might accept the rest.
+	// Show the form again instead. Do the same for the buttons that add a file, remove a file, or go back to editing.
 	switch {
 	case given.step == stepSend && len(given.problems) == 0:
 		var sent applicant.Case
@@ -64,12 +72,16 @@ func (req *request) fillIn(task *submission) error {
 	return req.renderFormAgain(task, given, err)
 }
 
-// checkingKey is a key that no form has, because a declared name has no hyphen.
+// checkingKey is a deliberately unknown field name, which [request.check] adds to make the engine validate a form
+// without accepting it. It cannot clash with a real field, because field names never contain a hyphen.
 const checkingKey = "only-checking"
 
-// check returns the refusal that sending the answers would get for its input, or nil. It sends them with one key too
-// many. The engine therefore refuses them and records nothing, and its one refusal lists every other bad input too. So
-// the pages need no rules of their own.
+// check validates the applicant's answers without recording anything. It returns nil if they are valid, and otherwise
+// the engine's error.
+//
+// The pages have no validation rules of their own. Instead, check submits the answers with an extra, unknown field,
+// which guarantees that the engine refuses them. The refusal lists every invalid field. If it lists only the extra
+// field, the answers are valid.
 func (req *request) check(task *submission, given *answers) error {
 	input := given.input(req.lang)
 	input[checkingKey] = true
@@ -83,7 +95,9 @@ func (req *request) check(task *submission, given *answers) error {
 	return err
 }
 
-// renderChecked shows answers that the engine would accept, unless a file or a part of the form was lost on the way.
+// renderChecked shows the page on which the applicant reviews their answers before sending them. It is called after the
+// engine has validated the answers. If there is still an error to report, such as a failed upload, it shows the form
+// again instead.
 func (req *request) renderChecked(task *submission, given *answers) error {
 	if len(given.problems) > 0 {
 		return req.renderFormAgain(task, given, nil)
@@ -91,7 +105,11 @@ func (req *request) renderChecked(task *submission, given *answers) error {
 	return req.renderSubmission(http.StatusOK, "check.html", task, given)
 }
 
-// renderFormAgain shows the form with its answers, and with what refusal says is wrong. refusal may be nil.
+// renderFormAgain redisplays a posted form with the applicant's answers and any error messages. The refusal parameter
+// is the engine's error from checking or sending the answers, or nil.
+//
+// ErrConflict means that the form is out of date or was already sent, so editing it would not help. renderFormAgain
+// then renders nothing, and returns that error for the caller to explain.
 func (req *request) renderFormAgain(task *submission, given *answers, refusal error) error {
 	if errors.Is(refusal, errs.ErrConflict) {
 		return refusal
@@ -108,10 +126,12 @@ func (req *request) renderFormAgain(task *submission, given *answers, refusal er
 	return req.renderSubmission(status, "form.html", task, given)
 }
 
-// addProblems notes beside each field what a refusal says of it. Any other error concerns the whole form.
+// addProblems converts an error from the engine into messages for the applicant, and records them with the applicant's
+// answers. If the error lists invalid fields, each field gets its own message. Any other error becomes one message
+// about the whole form.
 func (req *request) addProblems(given *answers, fields view.Form, err error) {
 	refused, ok := errors.AsType[*errs.RefusedError](err)
-	if !ok || len(refused.Fields) == 0 { // a refusal may blame no input, as when the step cannot be done online
+	if !ok || len(refused.Fields) == 0 { // a refusal may name no field, as when the step cannot be done online
 		given.addProblem("", req.explain(err))
 		return
 	}
@@ -119,8 +139,8 @@ func (req *request) addProblems(given *answers, fields view.Form, err error) {
 	for _, bad := range refused.Fields {
 		field := fields.Field(bad.Field)
 		switch {
-		case bad.Field == checkingKey: // check has added it, so it is no mistake of the applicant's
-		case field == nil: // as when the form has lost a field since it was shown
+		case bad.Field == checkingKey: // added by req.check, not by the applicant
+		case field == nil: // for example, the field was removed after the form was shown
 			given.addProblem("", req.tr("The form has changed. Please check it and send it again."))
 		case bad.Code == casefile.Missing:
 			given.addProblem(field.Name, req.askFor(field))
@@ -130,7 +150,7 @@ func (req *request) addProblems(given *answers, fields view.Form, err error) {
 	}
 }
 
-// askFor tells the applicant to fill in a field that they have left empty.
+// askFor returns the error message for a required form field that the applicant has left empty.
 func (req *request) askFor(field *view.FormField) string {
 	switch {
 	case field.IsDocument():

@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// asOfText returns one line, and a second one for an audit copy.
+// asOfText returns a line that says how current a response is: the time that it describes, and how many log entries it
+// covers. If the database is an audit copy (a backup without personal data), a second line says so.
 func asOfText(a view.AsOf, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	total := int64(0) // logs only grow, so the sum of their positions identifies the state
@@ -26,7 +27,8 @@ func asOfText(a view.AsOf, lang i18n.Lang) string {
 	return p.String()
 }
 
-// formatAsOf formats the instant of an answer. The last tick of a date reads as its 24:00.
+// formatAsOf formats the time that a response or backup describes, to the minute. The last microsecond of a day stands
+// for the end of that day, so it is shown as "16/03/2026 24:00" rather than as 23:59.
 func formatAsOf(t time.Time, at calendar.Zone) string {
 	return view.FormatDue(t.Add(calendar.Tick).Truncate(time.Minute), at)
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Export describes a file to which journals were written as an event log.
+// Export is the result of exporting case journals as an event log for process mining. It names the file that was
+// written, and counts its contents.
 type Export struct {
 	Cases  int    `json:"cases"`
 	Events int    `json:"events"`
@@ -17,8 +18,9 @@ type Export struct {
 	Format string `json:"format"`
 }
 
-// auditText returns the verdict, which names any discrepancy. If the audit ran to its end, the totals, the fingerprint
-// and the findings follow.
+// auditText formats the full report of an audit, which verifies a database by replaying its journals. The report starts
+// with the verdict. Unless a discrepancy stopped the audit, the statistics, the fingerprint (a hash of the audited
+// history) and the findings follow.
 func auditText(audit auditview.Audit, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.auditVerdict(&audit)
@@ -40,7 +42,7 @@ func auditText(audit auditview.Audit, lang i18n.Lang) string {
 	for i, found := range audit.Findings {
 		heading := textIf(i == 0, p.Tr("Needs an explanation:\n"))
 		p.Line("%s  %s: %s", heading, found.District, found.Message.In(lang))
-		if len(found.Cases) > casesPerLine { // a message may name only the first few
+		if len(found.Cases) > casesPerLine { // the message may name only the first few cases, so list them all
 			for numbers := range slices.Chunk(found.Cases, casesPerLine) {
 				p.Line("    %s", strings.Join(numbers, " "))
 			}
@@ -51,15 +53,19 @@ func auditText(audit auditview.Audit, lang i18n.Lang) string {
 
 const casesPerLine = 5
 
-// hasStopped reports whether a discrepancy has left an audit with nothing to report but its verdict.
+// hasStopped reports whether an audit stopped at its first discrepancy, and so has a verdict but no statistics or
+// findings. Not every discrepancy stops an audit. It continues past history that was lost in a database restore
+// (IsLost). It can also continue past other discrepancies, and mark its results as unproved (IsUnverified).
 func hasStopped(audit *auditview.Audit) bool {
 	return audit.FirstDiscrepancy != nil && !audit.IsLost() && !audit.IsUnverified
 }
 
-// auditVerdict prints the verdict, and a warning if the report that follows is unverified.
+// auditVerdict prints whether an audit passed. An audit can find a discrepancy and still go on to compute statistics.
+// The verdict is then followed by a warning that those statistics cannot be trusted.
 func (p *Printer) auditVerdict(audit *auditview.Audit) {
 	p.Line("%s", audit.Verdict.In(p.Lang))
-	// The verdict names a case by its number if it has one, so the id that finds its rows in the database is added.
+	// The verdict identifies the case by its public number. Add the internal id, which is needed to find the case's
+	// rows in the database.
 	if discrepancy := audit.FirstDiscrepancy; discrepancy != nil && discrepancy.Number != "" {
 		p.Line("  %s", p.Tr("internal id: %s", discrepancy.Case))
 	}
@@ -76,9 +82,13 @@ func (p *Printer) firstMissingAttachment(audit *auditview.Audit) {
 	}
 }
 
-// auditDates says as of when the figures were counted. With seals it gives both dates, so that an old copy shows.
+// auditDates prints the time as of which an audit's statistics were counted.
+//
+// The auditor may have supplied checkpoints, which are signed hashes that they saved from the live system. The output
+// calls a checkpoint a seal. auditDates then also prints the dates of the database and of the newest checkpoint, so
+// that the auditor can notice an outdated copy of the database.
 func (p *Printer) auditDates(audit *auditview.Audit) {
-	if len(audit.Figures) == 0 { // the audit of one case counts nothing
+	if len(audit.Figures) == 0 { // an audit of a single case has no statistics
 		return
 	}
 
@@ -96,10 +106,11 @@ func (p *Printer) auditDates(audit *auditview.Audit) {
 	}
 }
 
-// auditFigures prints the recomputed figures of each district that has any, and their sum if there are several.
+// auditFigures prints the statistics that an audit recomputed from the journals, one line per district. It omits
+// districts with nothing to count, and adds a total if several remain.
 func (p *Printer) auditFigures(districts []auditview.AuditFigures) {
-	// A district with nothing to count, such as one without cases, would just add a line of zeros. Cases leaves out
-	// child cases, so a district that only answers requests may still have overdue ones or loops to show.
+	// Cases counts only applications, and not requests from other districts. A district that only answers such requests
+	// may still have some that are overdue, or that are being passed back and forth.
 	isAllZero := func(f auditview.AuditFigures) bool { return f.Cases+f.Overdue+f.InLoop == 0 }
 	shown := slices.DeleteFunc(slices.Clone(districts), isAllZero)
 
@@ -123,7 +134,8 @@ func (p *Printer) auditFigures(districts []auditview.AuditFigures) {
 	}
 }
 
-// auditTotals counts what was audited, and what was not available to check.
+// auditTotals returns phrases that say how much an audit checked, such as "12 cases" and "80 entries". It adds phrases
+// for any documents and personal values that were not available for checking.
 func (p *Printer) auditTotals(v auditview.Audit) []string {
 	totals := []string{p.Cases(int(v.Cases)), p.Tr("%d {entry|entries}", int(v.Entries))}
 	add := func(n int64, msg i18n.Msg) {
@@ -137,9 +149,9 @@ func (p *Printer) auditTotals(v auditview.Audit) []string {
 	return totals
 }
 
-// ShortFingerprint returns the first 80 bits of a hexadecimal fingerprint as five groups of four digits,
-// which a person can read out over the telephone. Eighty bits are too many to match by chance or by a
-// search.
+// ShortFingerprint shortens a hexadecimal hash, such as an audit's fingerprint, so that people can compare it over the
+// telephone. It returns the first 20 digits in groups of four, as in "3f2a 91c0 7be4 d815 06aa". These 80 bits are too
+// many to match by chance or by a search.
 func ShortFingerprint(fingerprint string) string {
 	var groups []string
 	for i := 0; i+4 <= min(20, len(fingerprint)); i += 4 {
@@ -148,7 +160,6 @@ func ShortFingerprint(fingerprint string) string {
 	return strings.Join(groups, " ")
 }
 
-// exportText returns one line.
 func exportText(e Export, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s: %s, %s", e.File, p.Cases(e.Cases), p.Tr("%d {event|events}", e.Events))

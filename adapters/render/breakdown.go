@@ -10,10 +10,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// noFigure stands for a figure that a row does not have, such as an allowance.
+// noFigure is shown in a table cell that has no value, such as the time budget of a step without a limit.
 const noFigure = "–"
 
-// RowFigures formats the time that a row of an account used, was allowed, and went over.
+// RowFigures formats the durations for one step of a case, in the table that shows where the case's time went. It
+// returns the working time that the step used, the time that it was allowed, and the excess. A duration looks like "7 h
+// 15 min". If the step had no time limit, the second result is "–".
 func RowFigures(row *view.BreakdownRow, lang i18n.Lang) (used, allowed, overrun string) {
 	allowed = noFigure
 	if row.AllowedSeconds != nil {
@@ -22,8 +24,9 @@ func RowFigures(row *view.BreakdownRow, lang i18n.Lang) (used, allowed, overrun 
 	return breakdownHours(row.UsedSeconds, lang), allowed, breakdownHours(row.OverrunSeconds, lang)
 }
 
-// WaitingRow gathers the spans that are in no row of an account, so that a table covers the whole time. It returns nil
-// if they took no time.
+// WaitingRow returns an extra row for the table that shows where a case's time went, step by step. The steps' own rows
+// omit any waiting time that counts against nobody. The extra row totals that time, so that the table covers the whole
+// case. WaitingRow returns nil if there was no such time.
 func WaitingRow(breakdown *view.TimeBreakdown, lang i18n.Lang) *view.BreakdownRow {
 	row := &view.BreakdownRow{Title: i18n.T("Waiting time, which is charged to nobody").In(lang)}
 	for _, span := range breakdown.Spans {
@@ -39,9 +42,10 @@ func WaitingRow(breakdown *view.TimeBreakdown, lang i18n.Lang) *view.BreakdownRo
 	return row
 }
 
-// Lateness says by how much a late case is late.
+// Lateness returns a phrase in lang that says how late a case is, such as "Late by 7 h 15 min of working time". Call it
+// only for a late case.
 func Lateness(breakdown *view.TimeBreakdown, lang i18n.Lang) string {
-	if breakdown.LateSeconds == 0 { // as on the evening of the due date
+	if breakdown.LateSeconds == 0 { // for example, on the evening of the due date
 		return i18n.T("Late, but no working time has passed after the due date").In(lang)
 	}
 	return i18n.T("Late by %s of working time", breakdownHours(breakdown.LateSeconds, lang)).In(lang)
@@ -51,10 +55,11 @@ func breakdownHours(seconds int64, lang i18n.Lang) string {
 	return calendar.DurationText(time.Duration(seconds) * time.Second).In(lang)
 }
 
-// writeBreakdown writes the arithmetic of a case's time: its rows, then its lateness and the shares.
+// writeBreakdown prints a case's time breakdown: a table of the working time that each step used and was allowed. For a
+// late case, it adds how late the case is and each party's share of the delay.
 func (p *Printer) writeBreakdown(breakdown *view.TimeBreakdown) {
-	// The account is nil for an applicant, for example, who is not told whose time the case took. It can lack spans if
-	// no time has passed, and the table would then have nothing but its heading.
+	// The breakdown is nil for a reader who may not see it, such as an applicant. It can have no spans if no time has
+	// passed, and the table would then have only a heading.
 	if breakdown == nil || len(breakdown.Spans) == 0 {
 		return
 	}
@@ -70,7 +75,7 @@ func (p *Printer) writeBreakdown(breakdown *view.TimeBreakdown) {
 	p.Line("%s", p.Tr("Working time, step by step:"))
 	table.write(p)
 
-	if len(breakdown.Shares) > 0 { // a late case has at least one share, and a punctual one has none
+	if len(breakdown.Shares) > 0 { // only a late case has shares
 		p.Line("%s:", Lateness(breakdown, p.Lang))
 		p.Table("  ", 1, mapSlice(breakdown.Shares, func(share view.Share) []string {
 			return []string{share.Party.Title, breakdownHours(share.Seconds, p.Lang), share.PercentText()}
@@ -81,13 +86,16 @@ func (p *Printer) writeBreakdown(breakdown *view.TimeBreakdown) {
 	}
 }
 
-// breakdownTable is a table whose rows are followed by lines of text, which do not widen its columns.
+// breakdownTable is a text table in which any row can be followed by free-form lines. Those lines do not affect the
+// column widths.
 type breakdownTable struct {
 	rows  Table
-	below map[int][]string // by the index of a row
+	below map[int][]string // the lines that follow each row, keyed by the row's index
 }
 
-// addSteps adds the rows of an account, each with its charges and the rows of its requests.
+// addSteps adds a row to the table for each step of a case, with the step's time used, time allowed and overrun. Lines
+// below the row say who is charged with the overrun. If the step sent requests to other offices, the steps of those
+// requests are added recursively, with more indentation.
 func (t *breakdownTable) addSteps(steps []view.BreakdownRow, indent string, lang i18n.Lang) {
 	inside := indent + "  "
 	for i := range steps {
@@ -113,7 +121,7 @@ func (t *breakdownTable) addSteps(steps []view.BreakdownRow, indent string, lang
 	}
 }
 
-// addLine adds a line below the last row.
+// addLine adds a free-form line below the row that was added last.
 func (t *breakdownTable) addLine(line string) {
 	last := len(t.rows) - 1
 	t.below[last] = append(t.below[last], line)

@@ -9,32 +9,39 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Checkpoints are the seals of several districts.
+// Checkpoints holds the current checkpoints of several districts. A checkpoint is a signed hash of a district's logs,
+// which an auditor saves in order to detect later tampering.
 type Checkpoints struct {
 	Checkpoints []audit.Checkpoint `json:"checkpoints"`
 }
 
-// Witnessed is one round of a witness.
+// Witnessed is the result of one polling round of a witness. A witness is an auditor's process that regularly fetches
+// and saves each district's checkpoint (a signed hash of its logs).
 type Witnessed struct {
-	OK          bool                   `json:"ok"` // every seal was taken, and none contradicts an earlier one
+	// whether every checkpoint was obtained, and none contradicts an earlier one
+	OK          bool                   `json:"ok"`
 	Checkpoints []checkpoint.Witnessed `json:"checkpoints"`
 }
 
-// checkpointedLogsText returns one id on each line.
+// checkpointedLogsText lists the ids of the districts for which a checkpoint (a signed hash of the logs) can be
+// requested, one per line.
 func checkpointedLogsText(l audit.CheckpointedLogs, _ i18n.Lang) string {
 	return joinMapped(l.Districts, "", func(id string) string { return id + "\n" })
 }
 
-// checkpointText returns the seal as it is handed over.
+// checkpointText returns the signed text of a checkpoint unchanged, so that the output can be saved and verified later.
 func checkpointText(s audit.Checkpoint, _ i18n.Lang) string { return s.Signed }
 
-// checkpointsText returns the seals with an empty line between them.
+// checkpointsText returns the signed texts of several checkpoints, separated by empty lines.
 func checkpointsText(s Checkpoints, lang i18n.Lang) string {
 	return joinMapped(s.Checkpoints, "\n", func(s audit.Checkpoint) string { return checkpointText(s, lang) })
 }
 
-// witnessedText returns one line for each district. A witness has no calendars, so times are in the
-// machine's time zone.
+// witnessedText formats one polling round of a witness. A witness is an auditor's process that regularly saves each
+// district's checkpoint (a signed hash of its logs), in order to detect rewritten history.
+//
+// Each district gets a line that says whether its new checkpoint is consistent with the previous one. Times are in this
+// machine's time zone, because a witness does not know the districts' zones.
 func witnessedText(w Witnessed, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	format := func(t time.Time) string { return t.Local().Format("02/01/2006 15:04 MST") }

@@ -13,10 +13,15 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Workbook writes an overview as an Excel file (.xlsx). Its sheets are the totals with their definitions, the workloads
-// of a single district or else the table of districts, and the bottlenecks. If the overview has rows, the totals are
-// followed by the periodic report by field and procedure, and by a row for each case. The first sheet names any
-// districts that could not be read. Workbook fails if writing fails, or if a sheet has more rows than Excel allows.
+// Workbook writes a management overview to out as an Excel file (.xlsx) in lang. The file has these sheets:
+//   - The totals, with notes on how they are counted and on any districts that could not be read.
+//   - If v.Rows is not nil, the periodic report (case counts by sector and procedure), and a list of the individual
+//     cases.
+//   - For a single district, the workload of each unit and officer. For several districts, a comparison of the
+//     districts.
+//   - The steps that are bottlenecks.
+//
+// It returns an error if writing fails, or if a sheet has more rows than Excel allows.
 func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	p := NewPrinter(lang)
 	sheets := []sheet{p.totalSheet(&v)}
@@ -32,7 +37,8 @@ func Workbook(out io.Writer, v report.City, lang i18n.Lang) error {
 	return writeWorkbook(out, func(book *excelize.File) error { return addFigures(book, sheets) })
 }
 
-// totalSheet returns the first sheet: the totals, and notes on how they are counted.
+// totalSheet returns the first tab of the overview's Excel file. It has the total case counts, followed by notes that
+// define them and that report any data which could not be read.
 func (p *Printer) totalSheet(city *report.City) sheet {
 	sum := city.Total()
 	totals := sheet{name: p.Tr("Totals"), bold: map[int]bool{1: true}}
@@ -46,7 +52,6 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 		nil,
 	}
 
-	// After the definitions, the notes say why the figures may be incomplete: districts or journals could not be read.
 	notes := mapSlice(city.Definitions(), func(t i18n.Text) string { return t.In(p.Lang) })
 	if len(city.Missing) > 0 {
 		notes = append(notes, strings.TrimSpace(missingText(city.Missing, p.Lang)))
@@ -60,8 +65,11 @@ func (p *Printer) totalSheet(city *report.City) sheet {
 	return totals
 }
 
-// periodicColumns are the figures of the periodic report. They are modelled on form II.06a of Circular 01/2020/TT-VPCP:
-// what was carried over or received equals what was settled, ended otherwise or remains.
+// periodicColumns defines the columns of the periodic report, which counts a district's cases in a period. Each element
+// has the column's title, and a function that reports whether a case is counted in the column.
+//
+// The columns are modelled on form II.06a of Circular 01/2020/TT-VPCP. They balance: carried over + received = resolved
+// + ended otherwise + remaining.
 var periodicColumns = []struct {
 	title  i18n.Text
 	counts func(*report.CaseRow) bool
@@ -77,7 +85,9 @@ var periodicColumns = []struct {
 	{i18n.T("Step late"), func(r *report.CaseRow) bool { return r.IsStepLate }},
 }
 
-// periodicSheet counts the cases in all, by field, and by procedure. A field is a sector of administration.
+// periodicSheet returns the spreadsheet tab with a district's periodic report, which counts the cases that were
+// received, resolved, late and so on. The first row is the total. Each sector of administration, such as "Domestic
+// trade", then has a subtotal followed by a row for each of its procedures. A case's sector is CaseRow.Field.
 func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 	heading := []any{p.Tr("Field"), p.Tr("Procedure")}
 	for _, column := range periodicColumns {
@@ -85,19 +95,20 @@ func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 	}
 	result := sheet{name: p.Tr("Periodic report"), rows: [][]any{heading}, bold: map[int]bool{}}
 
-	// addLine appends a line of zeros to the sheet, and returns the cells of its figures for counting in place.
+	// addLine appends a row of zeros to the sheet. It returns the row's numeric cells, so that they can be incremented
+	// in place.
 	addLine := func(field, procedure string) (figures []any) {
 		line := []any{field, procedure}
 		for range periodicColumns {
 			line = append(line, 0)
 		}
-		result.bold[len(result.rows)] = procedure == "" // the total, and the subtotal of a field
+		result.bold[len(result.rows)] = procedure == "" // the total and the sectors' subtotals
 		result.rows = append(result.rows, line)
 		return line[2:]
 	}
 
-	// Sorting puts the cases of a field, and of each of its procedures, next to each other. Names are compared folded,
-	// so that spellings which differ in case or accents share a line.
+	// Sort by sector and then by procedure, so that each group is contiguous. Ignore case and accents, so that
+	// different spellings of a name share a row.
 	cases = slices.Clone(cases)
 	slices.SortStableFunc(cases, func(a, b report.CaseRow) int {
 		return cmp.Or(
@@ -114,8 +125,8 @@ func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 		if isNextField {
 			ofField = addLine(cmp.Or(c.Field, p.Tr("No field given")), "")
 		}
-		// A new field begins a new line even if the procedure's name is the same, so that its lines add up to its
-		// subtotal.
+		// Start a new row in a new sector even if the procedure's name is the same, so that each sector's rows add up
+		// to its subtotal.
 		if isNextField || i18n.Fold(c.Procedure) != i18n.Fold(cases[i-1].Procedure) {
 			ofProcedure = addLine("", c.Procedure)
 		}
@@ -127,7 +138,8 @@ func (p *Printer) periodicSheet(cases []report.CaseRow) sheet {
 	return result
 }
 
-// countPeriodic adds a case to those figures that count it. The figures are ints, one for each of periodicColumns.
+// countPeriodic adds a case to one row of the periodic report, by incrementing each column that applies to the case.
+// The figures slice holds an int for each element of periodicColumns.
 func countPeriodic(c *report.CaseRow, figures []any) {
 	for i, column := range periodicColumns {
 		if column.counts(c) {
@@ -136,7 +148,8 @@ func countPeriodic(c *report.CaseRow, figures []any) {
 	}
 }
 
-// caseSheet has a row for each case, with a 1 under each figure of the periodic report that counts it.
+// caseSheet returns the spreadsheet tab that lists the individual cases behind the periodic report's counts. Each row
+// describes one case, and has a 1 in every column of that report in which the case is counted.
 func (p *Printer) caseSheet(cases []report.CaseRow) sheet {
 	heading := []any{
 		p.Tr("Number"), p.Tr("Field"), p.Tr("Procedure"), p.Tr("Unit"), p.Tr("Status"),
@@ -150,7 +163,8 @@ func (p *Printer) caseSheet(cases []report.CaseRow) sheet {
 	for i := range cases {
 		c := &cases[i]
 		row := []any{c.Number, c.Field, c.Procedure, c.Unit, c.Status, c.Received, c.Due, c.Decided, c.HandedOver}
-		// Adding up a column gives the figure of the periodic report, and blanks make the ones easy to spot.
+		// Use 1 so that summing a column gives the report's figure, and a blank instead of 0 so that the marks stand
+		// out.
 		for _, column := range periodicColumns {
 			var mark any = ""
 			if column.counts(c) {

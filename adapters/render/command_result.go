@@ -5,14 +5,15 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// UploadedAttachment is an uploaded file that no command has submitted yet.
+// UploadedAttachment describes a file that has been uploaded, but not yet attached to a case by a command.
 type UploadedAttachment struct {
 	ID   string `json:"id"`   // the id to put in a command; anyone who has the id can submit the file
-	Type string `json:"type"` // the media type, judged by the content
+	Type string `json:"type"` // the media type, detected from the content
 	Size int64  `json:"size"` // the length of the file in bytes
 }
 
-// answerText confirms the command and summarises the case.
+// answerText formats the result of a successful command on a case. It confirms which journal entry was recorded,
+// summarises the case's new state, and adds any warnings.
 func answerText(answer view.CommandResult, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	status := p.Tr("Recorded")
@@ -30,5 +31,5 @@ func answerText(answer view.CommandResult, lang i18n.Lang) string {
 	return p.String()
 }
 
-// receivedAttachmentText returns only the id.
+// receivedAttachmentText formats an uploaded file as just its id, for use in a later command.
 func receivedAttachmentText(r UploadedAttachment, _ i18n.Lang) string { return r.ID + "\n" }

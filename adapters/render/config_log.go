@@ -6,7 +6,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// configLogHistoryText lists the changes, grouped by time and author, and then those that are scheduled.
+// configLogHistoryText formats the history of a district's configuration, such as changes to its staff, calendar and
+// procedure versions. Changes with the same time and author are grouped. Changes that are scheduled for the future come
+// last.
 func configLogHistoryText(history adminview.ConfigLogHistory, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	changes := history.Changes
@@ -20,7 +22,9 @@ func configLogHistoryText(history adminview.ConfigLogHistory, lang i18n.Lang) st
 	}
 
 	for _, plan := range history.Plans {
-		id := textIf(plan.ID != "", "  ("+plan.ID+")") // for cancelling the plan; a scheduled adoption has no id
+		// Show the id, which is needed to cancel the scheduled change. Some changes that release 0.4.0 scheduled have
+		// no id.
+		id := textIf(plan.ID != "", "  ("+plan.ID+")")
 		p.Line("%s", p.Tr("Scheduled for %s  %s%s", history.Zone.FormatDate(plan.On), plan.Author(lang), id))
 		for _, change := range plan.Changes {
 			p.Line("       %s", change)

@@ -9,7 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// coverageText returns the verdict, and a line for each exception, vacancy and class.
+// coverageText formats the report on whether wards (the lowest-level districts) follow their province's standard
+// configuration. After a one-sentence summary it lists the deviations, and the roles that no officer fills. It ends
+// with the wards in each class: a category such as "remote", for which procedures may set different time limits.
 func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	places := func(districts []string) string {
@@ -32,7 +34,8 @@ func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 	return p.String()
 }
 
-// CoverageVerdict says in one sentence whether all wards are identical.
+// CoverageVerdict returns a one-sentence summary, in lang, of whether every ward (lowest-level district) follows its
+// province's standard configuration. An example is "All 12 wards are identical."
 func CoverageVerdict(coverage admin.Coverage, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	exceptions := len(coverage.Exceptions)
@@ -52,10 +55,13 @@ func CoverageVerdict(coverage admin.Coverage, lang i18n.Lang) string {
 	return p.Tr("All %d wards follow the standard exactly.", coverage.Wards)
 }
 
+// vacancyLine returns a line that reports a role which no officer fills, with the number of procedures and the
+// districts affected.
 func (p *Printer) vacancyLine(v admin.VacantRole) string {
 	procedures := p.Tr("%d {procedure|procedures}", len(v.Procedures))
 	places := p.places(v.DistrictTitles)
-	// Staff are given the rank, which the title of such a role does not name.
+	// A role such as "head@kinh_te" means the head of the department kinh_te. Show both parts, because an administrator
+	// needs them to fill the vacancy, and the role's title does not give them.
 	if rank, body := procedure.SplitRole(v.Role); body != "" {
 		return p.Tr("No officer fills the role “%s” («%s» in the unit bound to «%s»), which is needed for %s: %s",
 			v.Title, rank, body, procedures, places)

@@ -10,27 +10,34 @@ import (
 )
 
 const (
-	// maxPlaces is the number of districts that a line names. An effect in more districts is summarised.
+	// maxPlaces is the largest number of districts that are listed by name. A configuration change that affects more
+	// districts is summarised.
 	maxPlaces = 5
-	// maxCaseLines is the number of lines about cases that a group has in such a summary.
+	// maxCaseLines limits the lines about individual cases that such a summary prints for each group of districts.
 	maxCaseLines = 10
 )
 
-// EffectGroup is the districts in which a change does the same, apart from their cases.
+// EffectGroup is a set of districts that a configuration change affects in the same way, so that the change can be
+// described once for all of them. The affected cases and the warnings can still differ between the districts.
 type EffectGroup struct {
 	Districts []admin.DistrictEffect
-	// Places names the districts, or counts them if they are many.
+	// Places lists the districts' names, or counts the districts if there are many.
 	Places string
-	// Status says how much changes in each of them, and when.
+	// Status says how much changes in each district and when, as in "3 changes, in force from now".
 	Status string
-	// Lines describe the changes.
+	// Lines has one sentence for each change.
 	Lines []string
 }
 
-// EffectGroups puts the districts with equal lines together, in the order of their first appearance.
+// EffectGroups describes a configuration change in lang, and groups the districts whose descriptions are identical. A
+// change to a hundred districts can thus be shown once. The groups are in the order of their first districts.
+//
+// If former districts were merged into a district, its description also counts the changes to each of those
+// (district.Continued).
 func EffectGroups(effect admin.Effect, lang i18n.Lang) (groups []EffectGroup) {
 	p := NewPrinter(lang)
-	// The lines of a new district repeat its whole file, which helps only someone who is checking a few files.
+	// For a new district, the list of changes repeats its whole configuration file. Show that only in a dry run of a
+	// few districts.
 	describesNew := effect.IsDryRun && len(effect.Districts) <= maxPlaces
 
 	for _, district := range effect.Districts {
@@ -59,7 +66,7 @@ func EffectGroups(effect admin.Effect, lang i18n.Lang) (groups []EffectGroup) {
 	return groups
 }
 
-// effectStatus says how much changes in a district, and when.
+// effectStatus summarises a configuration change for one district, as in "3 changes, in force from now".
 func (p *Printer) effectStatus(d *admin.DistrictEffect) string {
 	when := p.Tr("in force from now")
 	if d.On != nil {
@@ -82,7 +89,9 @@ func (p *Printer) effectStatus(d *admin.DistrictEffect) string {
 	return count + ", " + when
 }
 
-// changeLines returns the lines of a district's history, and names the versions that an adoption leaves in force.
+// changeLines returns a sentence for each thing that a configuration change alters in a district. The change may also
+// tell the district to adopt a procedure version that it already has. A further sentence then says that the procedure
+// stays on that version.
 func (p *Printer) changeLines(d *admin.DistrictEffect) []string {
 	lines := slices.Clone(d.Changes)
 	for _, version := range d.Versions {
@@ -93,8 +102,11 @@ func (p *Printer) changeLines(d *admin.DistrictEffect) []string {
 	return lines
 }
 
-// EffectVersions returns each distinct change of version once, with the open cases of all its districts. The end of a
-// procedure is one change, from the version of the first district.
+// EffectVersions summarises, across all districts, how a configuration change affects the versions of procedures. It
+// returns one element for each procedure and pair of old and new versions, with the districts' open cases added up.
+//
+// A new version (To) of 0 means that districts stop running the procedure. These districts share one element whatever
+// their old versions, and From is that of the first district.
 func EffectVersions(effect admin.Effect) (versions []admin.VersionChange) {
 	indexOf := map[admin.VersionChange]int{}
 	for _, district := range effect.Districts {
@@ -116,8 +128,12 @@ func EffectVersions(effect admin.Effect) (versions []admin.VersionChange) {
 	return versions
 }
 
-// EffectNotes returns the lines about a change as a whole: its notes, the roles that nobody fills, and the open cases
-// that keep their version.
+// EffectNotes returns the remarks, in lang, that apply to a configuration change as a whole rather than to one
+// district. They include the engine's own notes, the roles that nobody fills, and the number of open cases that stay on
+// their current procedure version.
+//
+// There is also a remark for each outside office that is not bound (assigned) to a unit in the system. Such an office
+// cannot get requests online, so its answers must be entered by hand.
 func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 	p := NewPrinter(lang)
 	lines := append(mapSlice(effect.Notes, i18n.Capitalise), mapSlice(effect.Vacancies, p.vacancyLine)...)
@@ -130,8 +146,9 @@ func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 	return append(lines, p.openCaseLines(effect)...)
 }
 
-// openCaseLines returns, for each procedure, the number of open cases that keep another version than the new one. The
-// cases of districts in which the procedure ends have a line of their own.
+// openCaseLines says what happens to open cases when a configuration change replaces or withdraws procedures. For each
+// replaced procedure, a line counts the open cases that keep their old version. For each withdrawn procedure, a line
+// counts the open cases that must still be finished. Counts of zero are omitted.
 func (p *Printer) openCaseLines(effect admin.Effect) (lines []string) {
 	var totals []admin.VersionChange
 	for _, version := range EffectVersions(effect) {
@@ -159,7 +176,8 @@ func (p *Printer) openCaseLines(effect admin.Effect) (lines []string) {
 	return lines
 }
 
-// effectText describes a change. A dry run is worded like the change itself, and differs in its last line.
+// effectText formats what a configuration change does to each district and its cases. The output of a dry run ends with
+// a line that says that nothing was recorded.
 func effectText(effect admin.Effect, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	if effect.Title != "" {
@@ -189,7 +207,8 @@ func effectText(effect admin.Effect, lang i18n.Lang) string {
 	return p.String()
 }
 
-// writeAffectedCases counts the affected cases of some districts, and lists them or, in a summary, the first few.
+// writeAffectedCases prints how many cases a configuration change affects in the given districts, followed by what
+// happens to each case. If isSummary is true, that list is cut off after maxCaseLines lines.
 func (p *Printer) writeAffectedCases(districts []admin.DistrictEffect, isSummary bool) {
 	var lines []string
 	var open, lifted, confidential int
@@ -206,7 +225,7 @@ func (p *Printer) writeAffectedCases(districts []admin.DistrictEffect, isSummary
 	if lifted > 0 {
 		p.Line("  %s", p.Tr("Time limits that are no longer missed: %s", FormatCount(lifted)))
 	}
-	if confidential > 0 { // counted, so that the effect shows without naming the cases
+	if confidential > 0 { // confidential cases are counted, but never named
 		p.Line("  %s", p.Tr("%d confidential {case no longer misses|cases no longer miss} one of the time limits.", confidential))
 	}
 
@@ -218,7 +237,8 @@ func (p *Printer) writeAffectedCases(districts []admin.DistrictEffect, isSummary
 	}
 }
 
-// countOpenCases returns the number of open cases that a change affects in a district, in one way or several.
+// countOpenCases returns the number of distinct open cases that a configuration change affects in a district. A case is
+// affected if it gets a new assignee, gets a new due date, or has nobody to work on it.
 func countOpenCases(d *admin.DistrictEffect) int {
 	ids := slices.Concat(
 		mapSlice(d.Reorganised, func(c admin.ReorganisedCase) string { return c.Case }),
@@ -229,13 +249,14 @@ func countOpenCases(d *admin.DistrictEffect) int {
 	return len(slices.Compact(ids))
 }
 
-// affectedCaseLines says what a change does to each case of a district.
+// affectedCaseLines returns a line for each effect that a configuration change has on a case in one district, such as a
+// new assignee or a new due date.
 func (p *Printer) affectedCaseLines(d *admin.DistrictEffect) (lines []string) {
 	for _, c := range d.Reorganised {
 		lines = append(lines, p.Tr("  case %s: %s → %s", c.Number, c.From.Label(), c.To.Label()))
 	}
 
-	// A change that also lifts a missed time limit is left to the next loop, so that it is reported once.
+	// Skip a due date that is also in NoLongerLate, because the next loop reports it.
 	for _, due := range d.MovedDues {
 		isSame := func(other admin.RecomputedDue) bool { return isSameChange(other, due) }
 		switch {
@@ -256,13 +277,15 @@ func (p *Printer) affectedCaseLines(d *admin.DistrictEffect) (lines []string) {
 	return lines
 }
 
-// isSameChange reports whether a and b move the same due date of a case in the same way.
+// isSameChange reports whether a and b describe the same change of a due date: the same case and timer, with equal old
+// and new dates.
 func isSameChange(a, b admin.RecomputedDue) bool {
 	isSameLimit := a.Case == b.Case && a.Timer == b.Timer
 	return isSameLimit && deref(a.From).Equal(deref(b.From)) && deref(a.To).Equal(deref(b.To))
 }
 
-// places lists districts by their titles. If there are more than maxPlaces, it counts them and names the first two.
+// places joins the names of districts with commas. If there are more than maxPlaces, it returns a count and the first
+// two names instead, as in "12 districts (Ba Đình, Cửa Nam, …)".
 func (p *Printer) places(titles []string) string {
 	if len(titles) <= maxPlaces {
 		return strings.Join(titles, ", ")

@@ -8,14 +8,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// eventText returns one line: position, time, case number and description.
+// eventText formats one journal entry from a district's event feed as a line, with its position in the feed, its time,
+// its case number and its description.
 func eventText(e view.Event, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%6d  %s  %s  %s", e.Position, view.FormatTime(e.Entry.At, e.Zone), e.Number, e.Entry.Message)
 	return p.String()
 }
 
-// writeJournal writes one line per entry, each followed by its reason.
+// writeJournal prints a case's journal entries, one per line, with times in the given time zone. Any reason or note
+// that was given with an entry is quoted below it.
 func (p *Printer) writeJournal(entries []view.Entry, at calendar.Zone) {
 	for i := range entries {
 		e := &entries[i]
@@ -24,7 +26,8 @@ func (p *Printer) writeJournal(entries []view.Entry, at calendar.Zone) {
 	}
 }
 
-// writeReason quotes the reason, note or answer of an entry.
+// writeReason prints, in quotation marks, the free text that somebody gave with a journal entry, such as a reason or a
+// note. If the text has been erased, it says so.
 func (p *Printer) writeReason(e *view.Entry, indent string) {
 	for line := range strings.Lines(e.ReasonText) {
 		p.Line("%s“%s”", indent, strings.TrimRight(line, "\r\n"))

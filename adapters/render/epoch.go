@@ -9,14 +9,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// epochText returns one line.
+// epochText describes an epoch in one line. An epoch is one generation of a district's data, which begins after an
+// event such as a database restore or failover.
 func epochText(e view.Epoch, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s: %s.", e.District, e.Message().In(lang))
 	return p.String()
 }
 
-// epochsText returns one line for each epoch.
 func epochsText(v backup.Epochs, lang i18n.Lang) string {
 	var b strings.Builder
 	for _, e := range v.Epochs {
@@ -25,7 +25,11 @@ func epochsText(v backup.Epochs, lang i18n.Lang) string {
 	return b.String()
 }
 
-// approvalText returns the epochs, and what their approval does.
+// approvalText formats the status of the approval that a restored database needs. Until an administrator gives that
+// approval, the engine sends no messages and accepts no tokens.
+//
+// The text lists the break in each district's history, and says what approving does. If approval is still pending, it
+// also lists what the administrator should check first.
 func approvalText(v admin.Approval, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	switch {

@@ -9,8 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// writeItem writes what follows the gravest finding of an item: the other findings, the answers,
-// and whose answer is awaited.
+// writeItem prints the details below a case's most serious finding (a suspicious pattern in its journal), which the
+// caller has already printed. The details are the case's other findings, the explanations given so far, and the parties
+// that have yet to explain.
 func (p *Printer) writeItem(item *view.FindingGroup, indent string, at calendar.Zone) {
 	if len(item.Also) > 0 {
 		p.Line("%s%s %s", indent, p.Tr("related findings:"), strings.Join(item.Also, "; "))
@@ -21,7 +22,8 @@ func (p *Printer) writeItem(item *view.FindingGroup, indent string, at calendar.
 	p.writeAnswers(item.Answers, item.Respondents, indent, at)
 }
 
-// writeAnswers writes the explanations that were given, and the names of those who still owe one.
+// writeAnswers prints the explanations that people have given for a finding (a suspicious pattern in a case), and who
+// accepted each explanation. The awaited parameter lists the parties that have yet to explain; they are printed last.
 func (p *Printer) writeAnswers(answers []view.Entry, awaited []string, indent string, at calendar.Zone) {
 	for i := range answers {
 		e := &answers[i]

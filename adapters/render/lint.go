@@ -5,7 +5,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// lintText returns one fault per line, as compilers do.
+// lintText formats the errors and warnings from checking source files, one per line as a compiler does, followed by the
+// totals.
 func lintText(l admin.Lint, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	for _, f := range l.Files {

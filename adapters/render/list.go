@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// casesText returns the page as a table with notes below it, or says that it is empty.
+// casesText formats one page of a list of cases as a table, or says that the list is empty. Warnings about the cases,
+// and the cursor for the next page, follow the table.
 func casesText(l view.Cases, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(incompleteText(l.AsOf, lang))
@@ -20,7 +21,7 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 		return p.String() + p.Tr("There is nothing to do.\n")
 	case len(l.Cases) == 0:
 		return p.String() + p.Tr("There are no cases.\n")
-	case l.IsWorklist: // one officer's work, for which the duty and the deadline matter more than the holder
+	case l.IsWorklist: // in one officer's list, the task and the due date matter more than the assignee
 		rows = p.taskRows(l.Cases)
 	default:
 		rows = p.caseRows(l.Cases)
@@ -29,7 +30,7 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 	for i := range l.Cases {
 		p.writeCaveat(l.Cases[i].Number, l.Cases[i].Caveat)
 	}
-	if l.Sample != nil { // the cases are a sample, and the note says how it was drawn
+	if l.Sample != nil { // the cases are a sample, so say how it was drawn
 		p.Line("%s", l.Sample.Message().In(lang))
 	}
 	if l.Next != nil {
@@ -38,7 +39,8 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 	return p.String()
 }
 
-// caseRows returns a heading and a row for each case. Applicants get a column only if some case names one.
+// caseRows returns a table of cases, starting with its heading. It has a column for the applicant only if at least one
+// case includes the applicant's name.
 func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	heading := []string{
 		p.Tr("CASE"), p.Tr("DISTRICT"), p.Tr("PROCEDURE"),
@@ -63,12 +65,14 @@ func (p *Printer) caseRows(list []view.ListedCase) [][]string {
 	return rows
 }
 
-// procedureCell returns the title of a case's procedure, and the case's subject if it has one.
+// procedureCell returns the table cell that says what a case is about: the title of its procedure, followed by the
+// case's subject if it has one. Each part is truncated to 40 characters.
 func procedureCell(c *view.Case) string {
 	return truncate(c.Title, 40) + textIf(c.Subject != "", ": "+truncate(c.Subject, 40))
 }
 
-// taskRows returns the rows of a work list. The cases that have returned to colleagues come last.
+// taskRows returns the table for an officer's worklist, starting with its heading. The list can include cases that went
+// to a colleague automatically (view.WhyReturned). The officer may take these over but need not, so they come last.
 func (p *Printer) taskRows(list []view.ListedCase) [][]string {
 	rows := [][]string{{
 		p.Tr("DUE"), p.Tr("CASE"), p.Tr("PROCEDURE"), p.Tr("DUTY"), p.Tr("WHY"),
@@ -87,6 +91,9 @@ func (p *Printer) taskRows(list []view.ListedCase) [][]string {
 	return append(rows, returned...)
 }
 
+// whyCell returns the table cell that tells an officer why a case is on their worklist. It gives the main reason, such
+// as "yours" or "not claimed". It then adds anything else that awaits the officer, such as a correction to confirm or a
+// supervisor's question.
 func (p *Printer) whyCell(c *view.ListedCase) string {
 	var parts []string
 	if deref(c.Why) != view.WhyAsked {
@@ -104,26 +111,27 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 	return strings.Join(parts, "; ")
 }
 
-// whyListed says why a case is on the reader's worklist.
+// whyListed returns a phrase that tells an officer why a case is on their worklist, such as "yours" or "not claimed".
+// It has no phrase for view.WhyAsked (the officer only owes an explanation or a confirmation), so the caller must
+// handle that reason itself.
 func (p *Printer) whyListed(c *view.ListedCase) string {
 	switch deref(c.Why) {
 	case view.WhyHeld:
 		return p.Tr("yours")
 	case view.WhyUnclaimed:
 		return p.Tr("not claimed")
-	case view.WhyReturned: // a colleague has the case without a lock
+	case view.WhyReturned: // the case went automatically to a colleague
 		return p.Tr("with %s; you may take it over", c.Assignee.OfficerLabel())
 	case view.WhyWaiting:
 		return p.Tr("waiting on others")
 	case view.WhyVacant:
-		if c.Assignee.LacksReader { // officers have the role, but none who is available may see the case
+		if c.Assignee.LacksReader { // the case is confidential, and no available officer has access to it
 			return p.Tr("vacant: grant access to an officer who can claim the case")
 		}
 		return p.Tr("vacant: an administrator must add an officer")
-	case view.WhyAbsent: // the reader leads the unit, and the case's officer is away without a substitute
+	case view.WhyAbsent: // this officer leads the unit, and the case's officer is away without a substitute
 		return c.Assignee.OfficerLabel() + p.absenceNote(&c.Case)
 	}
-	// That leaves WhySubstitute: the case belongs to an officer for whom the reader stands in. The caller handles
-	// WhyAsked.
+	// Only WhySubstitute remains: this officer is standing in for the case's officer.
 	return p.Tr("on behalf of ") + c.ForName
 }

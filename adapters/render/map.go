@@ -13,70 +13,79 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// MapStyle is the style sheet of the drawings of a [ProcessMap].
+// MapStyle is the CSS that a page must include in order to show the SVG drawings of a [ProcessMap].
 //
 //go:embed map.css
 var MapStyle string
 
-// MapOptions say what [Map] shows besides the procedure.
+// MapOptions configures how [Map] draws a procedure.
 type MapOptions struct {
 	// Lang is the language of all texts.
 	Lang i18n.Lang
-	// Figures are those of the version that is drawn. Without them, the map shows the usual time allowed.
+	// Figures holds the statistics to show on the map, which must be for the version that is drawn. If it is nil, the
+	// map shows only each step's usual time limit.
 	Figures *report.ProcedureMap
-	// Units has, by role, the titles of the district's units that have it. A lane shows them below its own title.
+	// Units maps each role to the names of the district's units that perform it. The names appear below the title of
+	// the role's swimlane.
 	Units map[string][]string
-	// CasesURL returns the address of the list of those cases of the procedure that a query selects. If it is nil, no
-	// count is a link.
+	// CasesURL returns the URL of a page that lists the procedure's cases that match a query. It turns the counts on
+	// the map into links. If it is nil, the counts are plain text.
 	CasesURL func(view.Query) string
 }
 
-// MapLink is a text that counts something on a map, with the address of the cases behind it.
+// MapLink is a label on a process map, usually a count, with a link to the cases that were counted.
 type MapLink struct {
-	// Text also gives the number of the cases if it counts moves, and some case has made several.
+	// Text is the label. If a linked count of transitions differs from the number of cases, Text gives both, as in "5
+	// times in 3 cases".
 	Text string
-	// URL is "" if there are no cases, or the map has no links.
+	// URL is the address of the list of cases. It is "" if there are no cases, or if MapOptions.CasesURL is nil.
 	URL string
 }
 
-// ProcessMap is the picture of a procedure.
+// ProcessMap is a flowchart of a procedure, as drawn by [Map]. It has a separate drawing for the main path and for each
+// exception path.
 type ProcessMap struct {
-	// Main is the main path.
+	// Main is the path that a case normally takes.
 	Main MapPath
-	// Exceptions are the other paths, in the order of their letters.
+	// Exceptions are the other paths, such as a request for missing documents, in the order of their letters.
 	Exceptions []MapPath
-	// OtherEndings are the endings besides that of the main path.
+	// OtherEndings lists the final states other than the one in which the main path ends.
 	OtherEndings []MapLink
 
 	lang i18n.Lang
 }
 
-// MapPath is one path of a [ProcessMap].
+// MapPath is the drawing of one sequence of steps in a [ProcessMap]: either the procedure's main path, or an exception
+// path that branches off it.
 type MapPath struct {
-	// Letter is "" for the main path.
+	// Letter labels an exception path: "A", "B" and so on. It is "" for the main path.
 	Letter string
-	// Anchor is the id that a page must give to the path, because connectors link to it.
+	// Anchor is the HTML id that the page must give to this path's element, because the drawings link to it.
 	Anchor string
-	// Title is that of the procedure for the main path. For an exception, it says what happens.
+	// Title is the procedure's title for the main path. For an exception path, it is the title of the transition into
+	// the path, or of the first step.
 	Title string
-	// Origin says from which steps an exception is entered, and how often. It is "" for the main path.
+	// Origin says where cases enter an exception path and how often, as in "from step 2 · 5 times". It is "" for the
+	// main path.
 	Origin string
-	// Entries says how often an exception was entered. Its text is "" for the main path, and if no move is counted.
+	// Entries is a label such as "5 times" that says how often cases entered an exception path. It is empty for the
+	// main path, and if the map has no such statistics.
 	Entries MapLink
-	// Queue counts the cases that are in the path now.
+	// Queue counts the cases that are in the path's steps now.
 	Queue MapQueue
-	// Wide and Phone are svg elements, for a wide screen and for a narrow one. All text in them is escaped, so
-	// they can go into an HTML page, which must also include [MapStyle].
+	// Wide and Phone are the drawing as an <svg> element, for a wide screen and for a narrow screen. All text in them
+	// is escaped, so they can be inserted into an HTML page. The page must also include [MapStyle].
 	Wide, Phone string
 
 	wideHeight int
 }
 
-// MapQueue counts the cases that are in some steps now.
+// MapQueue is the label on a process map that counts the cases which are now in a step or a path.
 type MapQueue struct {
-	// Text is such as "3 here" or "2 of 7 overdue". It is "" if there are no cases.
+	// Text is the label, such as "3 here" or "2 of 7 overdue". It is "" if there are no cases.
 	Text string
-	// URL lists the cases that the first number of Text counts. It is "" if there are none, or the map has no links.
+	// URL links to the list of the counted cases; for "2 of 7 overdue", it lists the two overdue cases. It is "" if
+	// there are no cases, or if MapOptions.CasesURL is nil.
 	URL string
 	// Overdue is the number of cases that are past the applicant's due date.
 	Overdue int
@@ -84,15 +93,17 @@ type MapQueue struct {
 	StepLate int
 }
 
-// Map draws the process map of a procedure. Time runs down, with one card for each step and a lane for each role. A run
-// of steps at another office is one card, in that office's lane. No two cards overlap, and no line crosses a card.
+// Map draws a procedure as an SVG flowchart, optionally with statistics about its cases. The chart runs from top to
+// bottom, with a box for each step and a swimlane for each role. Consecutive steps that another office carries out
+// share one box, in that office's lane. No boxes overlap, and no line crosses a box.
 func Map(proc *view.Procedure, options MapOptions) ProcessMap {
 	subject := newMapSubject(proc, options)
 	drawn := mapSlice(subject.paths, subject.drawPath)
 	return ProcessMap{Main: drawn[0], Exceptions: drawn[1:], OtherEndings: subject.otherEndings(), lang: options.Lang}
 }
 
-// Standalone returns an SVG file that has the wide drawings of all paths below each other, and their style.
+// Standalone returns the whole map as a self-contained SVG file. The file includes the style sheet, and stacks the
+// wide-screen drawings of all the paths vertically.
 func (m ProcessMap) Standalone() string {
 	const margin = 20
 
@@ -124,12 +135,13 @@ func (m ProcessMap) Standalone() string {
 	return fmt.Sprintf(file, wideMap.width+2*margin, y+margin, escape(m.Main.Title), MapStyle, body.String())
 }
 
-// mapSubject holds what all drawings of a map share, and puts its parts into words.
+// mapSubject holds the procedure and the options for one process map (a flowchart of the procedure), which all of the
+// map's drawings share. Its methods compute the labels and counts.
 type mapSubject struct {
 	MapOptions
 	proc  *view.Procedure
 	paths procedure.Paths
-	lanes [][]string // the roles of each lane; nil if there would be too many lanes
+	lanes [][]string // the roles in each swimlane; nil if there would be too many lanes
 }
 
 func newMapSubject(proc *view.Procedure, options MapOptions) *mapSubject {
@@ -140,7 +152,8 @@ func newMapSubject(proc *view.Procedure, options MapOptions) *mapSubject {
 	return &mapSubject{MapOptions: options, proc: proc, paths: paths, lanes: chooseMapLanes(paths)}
 }
 
-// drawPath draws a path in both sizes, and describes it.
+// drawPath draws one path (sequence of steps) of the procedure's flowchart, for both wide and narrow screens. It also
+// fills in the path's title and case counts.
 func (s *mapSubject) drawPath(path procedure.Path) MapPath {
 	drawn := MapPath{
 		Letter: path.Letter,
@@ -148,8 +161,8 @@ func (s *mapSubject) drawPath(path procedure.Path) MapPath {
 		Title:  s.pathTitle(path),
 		Queue:  s.queue(path.Steps...),
 	}
-	// Only an exception has a letter. If the figures count no moves, as on a map without figures, its origin goes
-	// without "0 times".
+	// Only an exception path has a letter. If the map has no transition counts, omit the count instead of showing "0
+	// times".
 	if path.Letter != "" {
 		if entries := s.entries(path); s.hasTransitions() {
 			drawn.Entries = s.moved(s.tr("%d {time|times}", entries), entries, view.Query{
@@ -166,7 +179,8 @@ func (s *mapSubject) drawPath(path procedure.Path) MapPath {
 	return drawn
 }
 
-// pathAnchor returns the id of the path with a letter.
+// pathAnchor returns the HTML id for a path of the flowchart. It is "path" for the main path, whose letter is "", and
+// "path-A" for exception path A.
 func pathAnchor(letter string) string { return "path" + textIf(letter != "", "-"+letter) }
 
 func (s *mapSubject) tr(msg i18n.Msg, args ...any) string { return msg.In(s.Lang, args...) }
@@ -175,15 +189,18 @@ func (s *mapSubject) duration(seconds int64) string {
 	return breakdownHours(seconds, s.Lang)
 }
 
-// roleOf returns who does a step: the role or the field that names another office, or else the step's owner.
+// roleOf returns the name of whoever carries out a step, which selects the step's swimlane. For a step that is
+// delegated to another office, this is the role or data field that identifies that office. Otherwise it is the role
+// that owns the step.
 func roleOf(step procedure.Step) string { return cmp.Or(step.At, step.Owner) }
 
-// roleTitle returns the title of a result of roleOf.
+// roleTitle returns the display title for a name that [roleOf] returned.
 func (s *mapSubject) roleTitle(name string) string {
 	return s.proc.Machine.OfficeTitle(name).In(s.Lang)
 }
 
-// unitTitles names the units that have some roles, each once. It omits a unit whose title is that of its role.
+// unitTitles returns the subtitle of a swimlane: the sorted, distinct names of the units that perform the given roles,
+// joined by semicolons. It omits a unit whose name merely repeats the title of its role.
 func (s *mapSubject) unitTitles(roles []string) string {
 	var titles []string
 	for _, role := range roles {
@@ -197,10 +214,13 @@ func (s *mapSubject) unitTitles(roles []string) string {
 	return strings.Join(slices.Compact(titles), "; ")
 }
 
-// hasTransitions reports whether the figures count any move. If not, the lines are drawn without counts.
+// hasTransitions reports whether the map has statistics on how often cases made each transition. If not, its arrows are
+// drawn without counts.
 func (s *mapSubject) hasTransitions() bool { return len(s.Figures.Transitions) > 0 }
 
-// countTransitions adds up the moves that matches accepts. An opening comes from "".
+// countTransitions adds up how often cases made certain transitions, according to the map's statistics. The matches
+// function selects the transitions. Its first argument is the state that the transition leaves, or "" for the
+// transition that opens a case.
 func (s *mapSubject) countTransitions(matches func(from string, transition report.MapTransition) bool) (count int) {
 	for _, transition := range s.Figures.Transitions {
 		if matches(deref(transition.From), transition) {
@@ -210,7 +230,7 @@ func (s *mapSubject) countTransitions(matches func(from string, transition repor
 	return count
 }
 
-// casesURL returns the address of the cases that a query selects, or "" if the map has no links.
+// casesURL returns the URL of the list of cases that match query, or "" if the map is drawn without links.
 func (s *mapSubject) casesURL(query view.Query) string {
 	if s.CasesURL == nil {
 		return ""
@@ -218,7 +238,11 @@ func (s *mapSubject) casesURL(query view.Query) string {
 	return s.CasesURL(query)
 }
 
-// moved links a text that counts some moves to the cases that made them. The query says which moves.
+// moved turns a count on the flowchart, such as "5 times", into a link to the cases that were counted. The text
+// parameter is the label, and transitions is the number in it. The query selects the cases.
+//
+// A case can make the same transition twice, so the list may be shorter than the count. The label then becomes "5 times
+// in 3 cases". If the count is 0, or the map is drawn without links, the label is returned without a URL.
 func (s *mapSubject) moved(text string, transitions int, query view.Query) MapLink {
 	if transitions == 0 || s.CasesURL == nil {
 		return MapLink{Text: text}
@@ -231,15 +255,17 @@ func (s *mapSubject) moved(text string, transitions int, query view.Query) MapLi
 	return MapLink{Text: text, URL: s.CasesURL(query)}
 }
 
-// linkCount returns how often a link of a step was taken.
+// linkCount returns the number to show on one arrow of the flowchart: how often cases followed the link from the given
+// step. Two arrows can join the same steps if one of them sends the case back for rework. Each then has its own count.
 func (s *mapSubject) linkCount(step procedure.Step, link procedure.Link) int {
 	return s.countTransitions(func(from string, transition report.MapTransition) bool {
 		return from == step.Name && transition.To == link.To.Name && transition.SendsBack == link.SendsBack
 	})
 }
 
-// entries returns how many cases were opened if path is the main path, or else how often its first step was entered
-// from outside it.
+// entries returns how often cases entered one path (sequence of steps) of the flowchart. Every case enters the main
+// path, which has no letter, when it is opened. A case enters an exception path, such as a request for missing
+// documents, when it moves to that path's first step from outside the path.
 func (s *mapSubject) entries(path procedure.Path) int {
 	return s.countTransitions(func(from string, transition report.MapTransition) bool {
 		if path.Letter == "" {
@@ -253,8 +279,9 @@ func hasStep(path procedure.Path, name string) bool {
 	return slices.ContainsFunc(path.Steps, func(step procedure.Step) bool { return step.Name == name })
 }
 
-// waysInto returns the numbers of the other paths' steps that lead to the first step of an exception, and for each of
-// them the first move that does so.
+// waysInto finds the steps from which a case can branch off into an exception path of the flowchart, such as a request
+// for missing documents. It returns two parallel slices: each step's number on the chart, such as "2" or "A1", and the
+// transition that leads from that step into the path. If a step has several such transitions, the first is used.
 func (s *mapSubject) waysInto(exception procedure.Path) (numbers []string, transitions []*procedure.Transition) {
 	first := exception.Steps[0].State
 	for _, step := range s.paths.Steps() {
@@ -267,8 +294,11 @@ func (s *mapSubject) waysInto(exception procedure.Path) (numbers []string, trans
 	return numbers, transitions
 }
 
-// pathTitle names the main path after the procedure, and an exception after the move that starts it. A move with
-// several branches also leads elsewhere, so its title would mislead, and the first step gives the name instead.
+// pathTitle returns the heading for a path (sequence of steps) of the flowchart. The main path gets the procedure's
+// title. An exception path gets the title of the first transition that leads into it.
+//
+// If that transition has several branches, its title would mislead, because it also leads elsewhere. The path then gets
+// the title of its own first step, as it does if no step leads into it.
 func (s *mapSubject) pathTitle(path procedure.Path) string {
 	if path.Letter == "" {
 		return s.proc.Title.In(s.Lang)
@@ -281,7 +311,11 @@ func (s *mapSubject) pathTitle(path procedure.Path) string {
 	return path.Steps[0].Title.In(s.Lang)
 }
 
-// origin says where the cases of a path come from.
+// origin returns a label that says how cases enter a path (sequence of steps) of the flowchart. An exception path
+// branches off from other steps, and gets a label such as "from steps 2, 3".
+//
+// The main path, which has no letter, gets the number of cases that were opened, such as "40 cases". In a map without
+// statistics, the main path gets the title of the action that opens a case.
 func (s *mapSubject) origin(path procedure.Path) string {
 	switch {
 	case path.Letter == "" && s.hasTransitions():
@@ -300,10 +334,12 @@ func (s *mapSubject) origin(path procedure.Path) string {
 	}
 }
 
-// queue counts the cases that are in some steps, and names the worst of their conditions.
+// queue returns the label that counts the cases which are now in the given steps. The label shows the most serious
+// status that any of the cases has: "2 of 7 overdue", or else "1 of 7 step late", or else "7 here". It returns the zero
+// MapQueue if there are no cases.
 func (s *mapSubject) queue(steps ...procedure.Step) (queue MapQueue) {
 	here := 0
-	query := view.Query{Open: true} // those that wait to be collected count too, although they are not pending
+	query := view.Query{Open: true} // Open also includes cases whose result is waiting for collection
 	for _, step := range steps {
 		query.Report.States = append(query.Report.States, step.Name)
 		figures := s.Figures.Step(step.Name)
@@ -328,16 +364,20 @@ func (s *mapSubject) queue(steps ...procedure.Step) (queue MapQueue) {
 	return queue
 }
 
-// isBottleneck reports whether a step is the one with the most excess.
+// isBottleneck reports whether step has the largest overrun (working time beyond its time budget) of all the
+// procedure's steps.
 func (s *mapSubject) isBottleneck(step procedure.Step) bool {
 	return deref(s.Figures.Bottleneck) == step.Name
 }
 
-// stepNote says what is special about a step, or returns "". A card has one note, so the first that applies is taken.
-// The order matters, because a step with At also has an Agency, and one with an Agency also has WaitsFor.
+// stepNote returns the one-line note for a step's box in the flowchart, such as "Waits for the applicant". It returns
+// "" for an ordinary step.
+//
+// Several notes can apply to a step, but a box has room for only one. The most specific note wins. For example, a step
+// that another office carries out (step.At) also counts as waiting for an agency.
 func (s *mapSubject) stepNote(step procedure.Step) string {
 	switch {
-	case step.At != "" && len(step.Steps) > 1: // the lane or the card names the office
+	case step.At != "" && len(step.Steps) > 1: // the swimlane or the box already names the office
 		return s.tr("%d steps at another office", len(step.Steps))
 	case step.At != "":
 		return s.tr("At another office")
@@ -353,13 +393,14 @@ func (s *mapSubject) stepNote(step procedure.Step) string {
 		return s.tr("Waits for another office")
 	case step.Name == s.proc.Definition.Decides:
 		return s.tr("The case is decided here")
-	case len(step.Opens) > 0: // these are child cases, such as requests for opinions; each may have a condition
+	case len(step.Opens) > 0: // child cases, such as requests for opinions; "may" because each can have a condition
 		return s.tr("May send a request to %d {office|offices}", len(step.Opens))
 	}
 	return ""
 }
 
-// usualBudget returns the limit of a step that applies unless a condition holds, or "" if it has no limit.
+// usualBudget formats a step's usual time limit, such as "5 working days", or returns "" if the step has no limit. A
+// step can list several limits with conditions. The usual limit is then the last one, which applies if no other does.
 func (s *mapSubject) usualBudget(step procedure.Step) string {
 	limits := step.Within.Limits
 	if len(limits) == 0 {
@@ -368,8 +409,9 @@ func (s *mapSubject) usualBudget(step procedure.Step) string {
 	return procedure.Budget{Limits: limits[len(limits)-1:]}.Text().In(s.Lang)
 }
 
-// measuredBudget says how much working time the measured cases most often had in a step, or returns "" if they had
-// no allowance. It can exceed the limit, because a limit in days ends with a working day.
+// measuredBudget returns a label such as "allowed 12 h" for a step in the flowchart. It gives the working time that
+// actual cases were most often allowed for the step, or "" if the map has no such statistic. This can exceed the limit
+// that the procedure states, because a limit in days runs until the end of a working day.
 func (s *mapSubject) measuredBudget(step procedure.Step) string {
 	seconds := deref(s.Figures.Step(step.Name).AllowedSeconds)
 	if seconds == 0 {
@@ -378,7 +420,8 @@ func (s *mapSubject) measuredBudget(step procedure.Step) string {
 	return s.tr("map::budget %s", s.duration(seconds))
 }
 
-// ending names a final state and, if moves are counted, says how often a case has ended in it.
+// ending returns the flowchart's label for a final state. If the map has statistics, the label includes the number of
+// times that cases ended there, as in "Refused (4)", and can link to those cases.
 func (s *mapSubject) ending(state *procedure.State) MapLink {
 	title := state.Title.In(s.Lang)
 	if !s.hasTransitions() {
@@ -391,8 +434,9 @@ func (s *mapSubject) ending(state *procedure.State) MapLink {
 	return link
 }
 
+// otherEndings returns a label for each of the procedure's final states, except the one in which the main path ends.
 func (s *mapSubject) otherEndings() (endings []MapLink) {
-	for _, written := range s.proc.States { // in the order of the file
+	for _, written := range s.proc.States { // in the order of the procedure file
 		state := s.proc.Machine.State(written.Name)
 		if state.Final() && state != s.paths[0].Next {
 			endings = append(endings, s.ending(state))
@@ -401,7 +445,7 @@ func (s *mapSubject) otherEndings() (endings []MapLink) {
 	return endings
 }
 
-// joinPhrases joins the phrases that are not empty.
+// joinPhrases is like strings.Join, but skips empty strings. It may modify the phrases slice.
 func joinPhrases(separator string, phrases ...string) string {
 	return strings.Join(slices.DeleteFunc(phrases, func(phrase string) bool { return phrase == "" }), separator)
 }

@@ -12,38 +12,41 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The measures of a card, in pixels.
+// Sizes and limits for a card, the box that shows one step in a process map (the diagram of a procedure). Lengths are
+// in pixels.
 const (
 	cardPadding   = 11
-	minCardHeight = 52 // so that the places at which lines meet its side lie between its corners
-	maxCardLines  = 7  // of a title; the tooltip has the rest
+	minCardHeight = 52 // tall enough for lines to meet the card's side between its rounded corners
+	maxCardLines  = 7  // the most lines of a title; the tooltip shows the rest
 
 	dotPitch   = 12
-	maxDotRows = 4 // in a longer queue, each dot stands for several cases
+	maxDotRows = 4 // the most rows of dots; each dot is a case in the step, or several cases if they do not all fit
 
 	tagHeight      = 18
-	numberOverhang = 7  // to the left of its card
-	bulletHeight   = 37 // with the allowance above the bar
+	numberOverhang = 7  // how far the step's number sticks out to the left of its card
+	bulletHeight   = 37 // the height of a step's bar chart, including the label above the bar
 )
 
-// mapCard is a step, or the ending of a path, with its place. An ending has no number and no links.
+// mapCard is a box in a process map (the flowchart of a procedure), with its position and contents. A card shows either
+// a step or a final state. For a final state, the embedded Step has only its State set.
 type mapCard struct {
 	procedure.Step
 	box
 	lane    int
 	text    label
-	overrun label // stands below text; only the bottleneck has one
+	overrun label // the total time beyond the budget, shown below text; set only for the step that lost the most time
 	figures report.MapStep
 	queue   MapQueue
 }
 
-// newStepCard returns the card of a step, with its size and its lane. Its top is 0.
+// newStepCard returns the box (card) that shows a step in a process map. It sets the card's text, height and horizontal
+// position. The card's top is 0 until placeCards moves the card down.
 func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
 	card := mapCard{Step: step, figures: l.Figures.Step(step.Name), queue: l.queue(step)}
 	card.lane, card.x = l.column(roleOf(step))
 	room := card.inner().length()
 
-	// The card names its role unless it stands in a lane that belongs to that role alone.
+	// Show the role on the card, unless the card's lane belongs to that role alone and so already names it.
 	laneNamesRole := l.hasLanes() && len(l.lanes[card.lane]) == 1
 	card.text = slices.Concat(
 		wrap("m-note", textIf(!laneNamesRole, l.roleTitle(roleOf(step))), room, 2),
@@ -53,14 +56,16 @@ func (l *pathLayout) newStepCard(step procedure.Step) mapCard {
 	card.overrun = wrap("m-count m-amber", l.overrunText(card), room, 3)
 
 	height := card.text.height() + card.overrun.height() + card.queueHeight() + 2*cardPadding
-	if l.isPhone { // a phone has no room for the column of times, so they go into the card
+	if l.isPhone { // a phone has no room for a column of times, so they go inside the card
 		height += l.timesHeight(card, room)
 	}
 	card.y = span{0, max(height, minCardHeight)}
 	return card
 }
 
-// newEndingCard returns the card of a final state, in the lane of the last step. Its top is 0.
+// newEndingCard returns the box (card) that shows a final state in a process map. The last parameter is the card of the
+// preceding step, and the new card goes in the same column. The new card's top is 0 until placeCards moves the card
+// down.
 func (l *pathLayout) newEndingCard(state *procedure.State, last mapCard) mapCard {
 	card := mapCard{Step: procedure.Step{State: state}, lane: last.lane}
 	card.x = last.x
@@ -69,7 +74,8 @@ func (l *pathLayout) newEndingCard(state *procedure.State, last mapCard) mapCard
 	return card
 }
 
-// wrapEvenly is [wrap] with lines of about equal length, so that no word stands alone on the last.
+// wrapEvenly breaks text into lines like [wrap], but makes the lines about equally long. This avoids a last line with a
+// single word.
 func wrapEvenly(class, text string, room, maxLines int) label {
 	const step = 8
 
@@ -84,10 +90,11 @@ func wrapEvenly(class, text string, room, maxLines int) label {
 	return best
 }
 
-// inner returns the horizontal room for the content of a card.
+// inner returns the horizontal extent of the card without its padding.
 func (c mapCard) inner() span { return c.x.grow(-cardPadding) }
 
-// sideTowards returns the side of a card that faces x.
+// sideTowards returns the x coordinate of the left or right edge of a step's box in a process map, whichever edge is
+// nearer to x.
 func (c mapCard) sideTowards(x int) int {
 	if x > c.x.middle() {
 		return c.x.end
@@ -95,9 +102,10 @@ func (c mapCard) sideTowards(x int) int {
 	return c.x.start
 }
 
-// upwardPort returns the height at which a line to a card further up meets the side of this one.
+// upwardPort returns the y coordinate at which an arrow attaches to the side of a box (card) in a process map. It is
+// used for arrows that connect the box with a box higher up.
 func (c mapCard) upwardPort() int {
-	if c.Final() { // its sides are round
+	if c.Final() { // the sides of a final state's card are round, so use their middle
 		return c.y.middle()
 	}
 	return c.y.middle() - portOffset
@@ -107,10 +115,12 @@ func (c mapCard) linksTo(state *procedure.State) bool {
 	return slices.ContainsFunc(c.Links, func(link procedure.Link) bool { return link.To == state })
 }
 
-// dotsPerRow returns how many dots of a queue fit side by side.
+// dotsPerRow returns how many dots fit side by side in the card. The dots represent the cases that are in the step now.
 func (c mapCard) dotsPerRow() int { return c.inner().length() / dotPitch }
 
-// dotRows returns how many rows the dots need above the text of the queue. It is 0 if they fit beside the text.
+// dotRows returns how many rows of dots a step's card needs in a process map. The dots represent the cases that are in
+// the step now, and come with a caption such as "3 here". dotRows returns 0 if all the dots fit on the caption's own
+// line.
 func (c mapCard) dotRows() int {
 	if c.figures.Here*dotPitch+labelPadding+textWidth("m-count", c.queue.Text) <= c.inner().length() {
 		return 0
@@ -118,11 +128,14 @@ func (c mapCard) dotRows() int {
 	return min(maxDotRows, (c.figures.Here+c.dotsPerRow()-1)/c.dotsPerRow())
 }
 
-// queueLabel returns the text of the queue, in the colour of its worst case.
+// queueLabel returns the caption that counts the cases now in the card's step, such as "2 of 7 overdue". The caption
+// has the colour of the most urgent case.
 func (c mapCard) queueLabel() label {
 	return wrap("m-count "+c.caseTone(0), c.queue.Text, c.inner().length(), 2)
 }
 
+// queueHeight returns the height in pixels that a step's box (card) in a process map needs to show the cases now in the
+// step. They are shown as dots with a caption such as "3 here". The height is 0 if the step has no cases.
 func (c mapCard) queueHeight() int {
 	if c.figures.Here == 0 {
 		return 0
@@ -130,7 +143,9 @@ func (c mapCard) queueHeight() int {
 	return labelPadding + c.dotRows()*dotPitch + c.queueLabel().height()
 }
 
-// caseTone returns the class that colours the case at an index of the queue. The worst cases come first.
+// caseTone returns the CSS class that colours one dot in a step's box (card) of a process map. The dots stand for the
+// cases that are now in the step, most urgent first, and index selects one of those cases. An overdue case is red, a
+// case that missed only the step's time limit is amber, and any other case is plain.
 func (c mapCard) caseTone(index int) string {
 	switch {
 	case index < c.queue.Overdue:
@@ -141,12 +156,14 @@ func (c mapCard) caseTone(index int) string {
 	return "m-plain"
 }
 
-// hasBullet reports whether the times of a step can be drawn against an allowance.
+// hasBullet reports whether the step gets a bullet chart: bars that compare its measured durations with its time
+// budget. The chart needs both measurements and a budget.
 func (c mapCard) hasBullet() bool {
 	return c.figures.Measured > 0 && deref(c.figures.AllowedSeconds) > 0
 }
 
-// overrunText gives the excess of the bottleneck, and is "" for any other card.
+// overrunText returns the text that states the step's overrun, the total time by which cases exceeded its time budget.
+// It returns "" unless the step is the bottleneck, which is the step with the largest overrun.
 func (l *pathLayout) overrunText(card mapCard) string {
 	if !l.isBottleneck(card.Step) {
 		return ""
@@ -154,8 +171,9 @@ func (l *pathLayout) overrunText(card mapCard) string {
 	return l.tr("map::%s of overrun", FormatOverrun(card.figures.OverrunSeconds, l.Lang))
 }
 
-// overrunURL returns the address of the cases behind the excess of the bottleneck. It is "" for any other card, and on
-// a map without links.
+// overrunURL returns the URL of the list of cases that exceeded a step's time budget. A process map shows this link
+// only on its bottleneck, the step that lost the most time. The result is "" for any other step, or if
+// [MapOptions.CasesURL] is nil.
 func (l *pathLayout) overrunURL(card mapCard) string {
 	if !l.isBottleneck(card.Step) {
 		return ""
@@ -163,30 +181,40 @@ func (l *pathLayout) overrunURL(card mapCard) string {
 	return l.casesURL(view.Query{Report: view.ReportFilter{OverrunIn: l.Figures.Period, Step: card.Name}})
 }
 
-// limitText names the time limit that the procedure declares for a step.
+// limitText returns the text that shows a step's time limit in a process map, such as "time limit 2 working days" or
+// "no time limit".
+//
+// The map can also show bars that compare past cases with their time budget (card.hasBullet). Those cases may have had
+// a budget under an older version of the procedure, although the step now has no limit. The result is then "", because
+// "no time limit" would contradict the bars.
 func (l *pathLayout) limitText(card mapCard) string {
 	usual := l.usualBudget(card.Step)
 	switch {
-	case usual == "" && card.hasBullet(): // the measured cases had an allowance, as those of an older version may
+	case usual == "" && card.hasBullet(): // "no time limit" would contradict the bars
 		return ""
 	case usual == "":
 		return l.tr("map::no time limit")
 	case l.isPhone || l.hasTransitions():
 		return l.tr("map::time limit %s", usual)
 	}
-	return usual // the heading of the column says what it is
+	return usual // the column's heading already says that this is the time allowed
 }
 
-// limitLabel stands above the times of a step, or alone if they were not measured.
+// limitLabel returns a step's time limit as a label for a process map. The label is drawn above the step's measured
+// durations, if there are any. The room parameter is the available width in pixels.
 func (l *pathLayout) limitLabel(card mapCard, room int) label {
 	class := "m-note"
-	if !l.isPhone && !l.hasTransitions() && len(card.Within.Limits) > 0 { // on a bare map, limits are all that the column has
+	// In a map without statistics (hasTransitions is false), the column of times shows only the limits, so emphasise
+	// them.
+	if !l.isPhone && !l.hasTransitions() && len(card.Within.Limits) > 0 {
 		class = "m-title"
 	}
 	return wrap(class, l.limitText(card), room, 2)
 }
 
-// timesHeight returns the height of what [pathDrawing.drawTimes] draws.
+// timesHeight returns the height in pixels of a step's time limit and measured durations, as [pathDrawing.drawTimes]
+// draws them in a process map. The durations take two lines of text, and may have a small bar chart (a bullet chart)
+// above them. The room parameter is the available width.
 func (l *pathLayout) timesHeight(card mapCard, room int) int {
 	height := l.limitLabel(card, room).height()
 	if card.hasBullet() {
@@ -198,13 +226,14 @@ func (l *pathLayout) timesHeight(card mapCard, room int) int {
 	return height
 }
 
-// drawStep draws the card of a step, with its number and its connectors. The card's tooltip is also its name for a
-// screen reader.
+// drawStep draws the box (card) of one step in a process map. The card shows the step's title, its number, and a dot
+// for each case now in the step. The map is split into several drawings, so the card also gets small links to the steps
+// that can follow it in other drawings. The card's tooltip serves as its name for screen readers.
 func (d *pathDrawing) drawStep(card mapCard) {
 	class := "m-step" + textIf(card.WaitsFor != "", " m-waits") + textIf(d.isBottleneck(card.Step), " m-bottleneck")
 	element := "g"
 	attribute := `role="img"`
-	// A card without cases is not a link, because it would lead to an empty list.
+	// Link the card only if the step has cases, because otherwise the link would lead to an empty list.
 	if d.CasesURL != nil && card.figures.Here > 0 {
 		element = "a"
 		attribute = `href="` + escape(d.CasesURL(view.Query{State: card.Name, Open: true})) + `"`
@@ -213,10 +242,10 @@ func (d *pathDrawing) drawStep(card mapCard) {
 		element, class, escape(card.Name), attribute, escape(d.describeStep(card)))
 	d.rect("m-card", card.box, 9)
 
-	// A card with little content is higher than that content, which then stands in its middle.
+	// Centre the content vertically, because a card has a minimum height that little content does not fill.
 	inner := card.inner()
 	timesHeight := 0
-	if d.isPhone { // the wide drawing has the times in a column beside the cards
+	if d.isPhone { // the wide layout shows the times in a column beside the cards instead
 		timesHeight = d.timesHeight(card, inner.length())
 	}
 	y := card.y.middle() - (card.text.height()+card.overrun.height()+card.queueHeight()+timesHeight)/2
@@ -230,8 +259,8 @@ func (d *pathDrawing) drawStep(card mapCard) {
 	}
 	d.printf("</%s>", element)
 
-	// These texts stand outside the card's element, because they have links of their own. The excess is that of the
-	// period's cases, which may have left the step, and the text of the queue counts the late cases if there are any.
+	// Write these two texts outside the card's element, because they link to different lists of cases. The overrun
+	// links to the cases of the period, which may have left the step. The count links to only the late cases, if any.
 	d.drawLinked(d.overrunURL(card), func() { d.writeLines(card.overrun, inner.start, overrunTop, alignStart) })
 	d.drawLinked(card.queue.URL, func() { d.writeLines(card.queueLabel(), queueText.X, queueText.Y, alignStart) })
 
@@ -243,7 +272,9 @@ func (d *pathDrawing) drawStep(card mapCard) {
 	d.drawConnectors(card)
 }
 
-// describeStep says in words what the card of a step and its times show.
+// describeStep returns the tooltip of a step in a process map, which screen readers also use. It gives the step's
+// number, what must be done and by which role. It also gives the number of cases now in the step, the measured
+// durations and the time limit.
 func (d *pathDrawing) describeStep(card mapCard) string {
 	var times string
 	if figures := card.figures; figures.Measured > 0 {
@@ -255,19 +286,21 @@ func (d *pathDrawing) describeStep(card mapCard) string {
 		d.overrunText(card), card.queue.Text, times, d.limitText(card), d.measuredBudget(card.Step))
 }
 
-// drawDots draws the cases that are in a step as dots. It returns the top left corner of the text that counts them.
+// drawDots draws a dot in a step's box (card) of a process map for each case that is now in the step. The top parameter
+// is the y coordinate at which the dots begin. The caller then writes a caption such as "3 here", and the result is the
+// top left corner for that caption.
 func (d *pathDrawing) drawDots(card mapCard, top int) image.Point {
 	left := card.inner().start
 	rows := card.dotRows()
 	perRow := card.dotsPerRow()
 	firstY := top + dotPitch/2
 	textX := left
-	if rows == 0 { // the dots stand before the text, on its line
+	if rows == 0 { // the dots fit on the caption's line, to the left of the text
 		firstY = top + lineHeight/2
 		textX += card.figures.Here*dotPitch + labelPadding/2
 	}
 
-	// If there are more cases than fit, a dot may stand for several, and has the colour of the worst of them.
+	// If not all cases fit, one dot stands for several cases and takes the colour of the most urgent.
 	dots := min(card.figures.Here, perRow*maxDotRows)
 	for i := range dots {
 		tone := card.caseTone(i * card.figures.Here / dots)
@@ -277,7 +310,9 @@ func (d *pathDrawing) drawDots(card mapCard, top int) image.Point {
 	return image.Pt(textX, top+rows*dotPitch)
 }
 
-// drawTimes draws how long a step may take and, if that was measured, how long it takes.
+// drawTimes draws a step's time limit in a process map. If the step's durations were measured, it also draws their
+// median and 90th percentile, and highlights either if it exceeds the time budget. The room parameter is the available
+// horizontal range, and top is the y coordinate of the upper edge.
 func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
 	limit := d.limitLabel(card, room.length())
 	d.writeLines(limit, room.start, top, alignStart)
@@ -286,7 +321,7 @@ func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
 	}
 	top += limit.height()
 
-	// A measured step may have no allowance to draw its times against, as with a wait or a step without a limit.
+	// Draw the bars only if there is a time budget to compare with. A wait or a step without a limit has no budget.
 	if card.hasBullet() {
 		d.drawBullet(card, room, top)
 		top += bulletHeight
@@ -295,7 +330,7 @@ func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
 	emphasise := func(msg i18n.Msg, seconds int64) string {
 		isOver := card.hasBullet() && seconds > *card.figures.AllowedSeconds
 		value := d.duration(seconds)
-		// The translation decides where the value stands, so the phrase is cut there to give the value its own style.
+		// Split the translated phrase around the value, so that the value can have its own style in any word order.
 		before, after, _ := strings.Cut(d.tr(msg, value), value)
 		return fmt.Sprintf(`%s<tspan class="m-value%s">%s</tspan>%s`,
 			escape(before), textIf(isOver, " m-amber"), escape(value), escape(after))
@@ -307,8 +342,9 @@ func (d *pathDrawing) drawTimes(card mapCard, room span, top int) {
 	}
 }
 
-// drawBullet draws the median and the 90th percentile of a step as bars. The allowance is always in the middle of the
-// scale, so that those of all steps line up. A bar of more than twice the allowance is shown as cut.
+// drawBullet draws a bullet chart: bars that compare a step's median and 90th-percentile durations with its time
+// budget. The scale runs from zero to twice the budget, so the budget marks of all steps line up in the middle. A
+// longer bar is cut off and gets a break mark.
 func (d *pathDrawing) drawBullet(card mapCard, room span, top int) {
 	const thickness, minLength, cutInset = 12, 3, 16
 
@@ -316,7 +352,7 @@ func (d *pathDrawing) drawBullet(card mapCard, room span, top int) {
 	band := span{top + bulletHeight - thickness - 4, top + bulletHeight - 4}
 	drawBar := func(class string, seconds int64) {
 		length := int(min(seconds, 2*allowed) * int64(room.length()) / (2 * allowed))
-		// minLength keeps the bar of a very short time visible.
+		// minLength keeps the bar of a very short duration visible.
 		bar := box{x: span{room.start, room.start + max(length, minLength)}, y: band}
 		d.rect(class+textIf(seconds > allowed, " m-over"), bar, 3)
 	}
@@ -329,25 +365,29 @@ func (d *pathDrawing) drawBullet(card mapCard, room span, top int) {
 	}
 	d.line("m-limit", box{x: around(room.middle(), 0), y: band.grow(4)})
 
-	// The allowance is named above its mark, because in Vietnamese it would not fit beside it.
+	// Write the time budget above its mark, because the Vietnamese text would not fit beside the mark.
 	name := wrap("m-note", d.measuredBudget(card.Step), room.length(), 1)
 	d.writeLines(name, room.middle(), top, alignMiddle)
 }
 
-// connector stands for a link to another path.
+// connector is a small clickable tag on a step's box in a process map, such as "B2". The map is split into several
+// drawings, and an arrow cannot run from one drawing to another. A connector therefore stands for a transition to a
+// step in another drawing.
 type connector struct {
 	text, tooltip, anchor string
 	sendsBack             bool
 }
 
-// connectors returns a connector for each link from a card to a step of another path, grouped by that path. The link
-// by which a path rejoins has an arrow instead.
+// connectors returns the small clickable tags for a step's box in a process map. The map is split into several
+// drawings, and an arrow cannot run from one drawing to another. A transition to a step in another drawing is therefore
+// shown as a tag with that step's number, such as "B2". The tags are sorted by the drawing to which they lead.
 func (d *pathDrawing) connectors(card mapCard) (all []connector) {
 	isLast := card.State == d.cards[len(d.cards)-1].State
 	for _, link := range distinctLinks(card.Links) {
-		// The arrow stands only for the way on from the last card, so a return to the same step needs a connector.
+		// The forward transition from the last step needs no tag, because it is drawn as an arrow below the box. A
+		// return to the same target does need a tag.
 		isRejoining := isLast && link.To == d.path.Next && !link.SendsBack
-		// An ending has no number for a connector to show, and a link within the path is drawn as a line.
+		// A final state has no number to show, and a transition within the path is drawn as a line.
 		if link.To.Final() || hasStep(d.path, link.To.Name) || isRejoining {
 			continue
 		}
@@ -355,7 +395,7 @@ func (d *pathDrawing) connectors(card mapCard) (all []connector) {
 		number := d.paths.Number(link.To.Name)
 		letter := strings.TrimRight(number, "0123456789")
 		text := number
-		if letter != "" && number == letter+"1" { // the letter alone stands for the start of an exception
+		if letter != "" && number == letter+"1" { // show the first step of path B as "B", not "B1"
 			text = letter
 		}
 		all = append(all, connector{
@@ -370,8 +410,9 @@ func (d *pathDrawing) connectors(card mapCard) (all []connector) {
 	return all
 }
 
-// drawConnectors puts the connectors of a card on the right of its top edge. If there are several, and they do not fit
-// beside the arrow that enters the card, the last one counts the rest, and its tooltip names them.
+// drawConnectors draws small clickable tags on the top edge of a step's box in a process map. The map is split into
+// several drawings, and each tag stands for a transition to a step in another drawing. If the tags do not all fit, the
+// last ones are merged into one tag such as "+3", whose tooltip lists them.
 func (d *pathDrawing) drawConnectors(card mapCard) {
 	const gap, besideArrow = 2, 9
 
@@ -383,7 +424,7 @@ func (d *pathDrawing) drawConnectors(card mapCard) {
 		return sum
 	}
 
-	// The first attempt merges the last two connectors, because counting a single one would only hide where it leads.
+	// Merge at least two tags, because replacing a single tag with "+1" would only hide where it leads.
 	shown := all
 	for kept := len(all) - 2; kept >= 0 && width(shown) > card.x.length()/2-besideArrow; kept-- {
 		rest := all[kept:]
@@ -404,14 +445,16 @@ func (d *pathDrawing) drawConnectors(card mapCard) {
 
 func tagWidth(text string) int { return max(tagHeight, textWidth("m-tag", text)+8) }
 
-// drawTag draws a short text on a plate.
+// drawTag draws a short text, such as a step's number, on a small rounded rectangle. The corner parameter is the corner
+// radius. Labels that are placed later avoid the rectangle.
 func (d *pathDrawing) drawTag(text string, place box, corner int) {
 	d.rect("m-plate", place, corner)
 	d.writeLines(label{{"m-tag", text}}, place.x.middle(), place.y.start, alignMiddle)
 	d.obstacles = append(d.obstacles, place)
 }
 
-// drawEnding draws the card of a final state.
+// drawEnding draws the box of a final state in a process map. If any cases ended in the state and [MapOptions.CasesURL]
+// is set, the box links to the list of those cases.
 func (d *pathDrawing) drawEnding(card mapCard) {
 	d.printf(`<g class="m-ending%s">`, textIf(card.Outcome == procedure.Done, " m-done"))
 	d.drawLinked(d.ending(card.State).URL, func() {

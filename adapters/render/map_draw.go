@@ -13,28 +13,32 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// pathDrawing turns a layout into SVG.
+// pathDrawing collects the SVG for one path (sequence of steps) of a process map, using the positions in its
+// pathLayout.
 type pathDrawing struct {
 	*pathLayout
 	canvas
 }
 
-// drawLayout returns the svg element of a layout, or "" if it has no card. name is for screen readers.
+// drawLayout returns one drawing of a process map (the flowchart of a procedure) as an svg element. Each drawing shows
+// one sequence of steps. The result is "" if there are no steps. The name parameter labels the drawing for screen
+// readers.
 func drawLayout(layout *pathLayout, name string) string {
-	if len(layout.cards) == 0 { // the opening itself ends the case
+	if len(layout.cards) == 0 { // the procedure's cases end as soon as they are opened
 		return ""
 	}
 
 	d := &pathDrawing{pathLayout: layout}
 	d.page = box{x: span{0, d.width}, y: span{0, d.height}}
 
-	// The order matters: a later shape covers an earlier one, and the labels of returns avoid all shapes.
-	if !d.isPhone { // a phone has room for one column only, so its cards carry the role and the times
+	// The order matters. Later shapes cover earlier shapes, and the labels on arrows that send cases back must avoid
+	// all shapes.
+	if !d.isPhone { // the phone layout has one column, with the role and the times inside each card
 		d.drawLanes()
 		d.drawTimesColumn()
 	}
 	d.drawEntranceAndExit()
-	// The lines that lead on to the next card are listed first, and must lie on top of returns and other jumps.
+	// Draw in reverse, so that the lines to the next card, which are listed first, lie on top of the other lines.
 	for _, line := range slices.Backward(d.lines) {
 		d.drawLine(line)
 	}
@@ -54,12 +58,14 @@ func drawLayout(layout *pathLayout, name string) string {
 	return d.svg("process-map", name)
 }
 
-// printf adds a line of SVG to the shapes.
+// printf appends a line of SVG markup to d.shapes.
 func (d *pathDrawing) printf(format string, args ...any) {
 	fmt.Fprintf(&d.shapes, format+"\n", args...)
 }
 
-// writeLines writes a label among the shapes, so that it belongs to the group that is being drawn.
+// writeLines draws a label of one or more lines in a process map. Unlike [canvas.write], it does not check for
+// overlaps. It writes the text among the shapes, so the text becomes part of any SVG group or link that the caller has
+// opened.
 func (d *pathDrawing) writeLines(text label, x, top int, align alignment) {
 	for i, line := range text {
 		d.printf(`<text class="%s" x="%d" y="%d" text-anchor="%s">%s</text>`,
@@ -67,7 +73,7 @@ func (d *pathDrawing) writeLines(text label, x, top int, align alignment) {
 	}
 }
 
-// drawLinked makes a link of what draw adds to the shapes, unless url is "".
+// drawLinked calls draw, and wraps the SVG that draw produces in a link to url. If url is "", there is no link.
 func (d *pathDrawing) drawLinked(url string, draw func()) {
 	if url == "" {
 		draw()
@@ -78,8 +84,9 @@ func (d *pathDrawing) drawLinked(url string, draw func()) {
 	d.printf("</a>")
 }
 
-// drawLanes draws the lanes with their titles, or one plain background if there is a single column. A lane without a
-// card in this path is paler.
+// drawLanes draws the swimlanes of a process map: titled columns that show which role does each step. The map consists
+// of several drawings with the same lanes, so a lane can be empty in one drawing. Such a lane is paler. If the map has
+// no lanes, drawLanes draws one plain background.
 func (d *pathDrawing) drawLanes() {
 	const gap, corner = 2, 10
 	if !d.hasLanes() {
@@ -99,43 +106,48 @@ func (d *pathDrawing) drawLanes() {
 	d.line("m-rule", box{x: span{0, d.lanesWidth}, y: around(d.titleHeight, 0)})
 }
 
-// drawTimesColumn draws the times of the steps to the right of the lanes, each at the end of a guide from its card.
-// Screen readers skip the column, because the name of each card says the same.
+// drawTimesColumn draws the right-hand column of a process map, which shows each step's time limit and measured
+// durations. A horizontal guide line joins each step's box to its times. The column is hidden from screen readers,
+// because each box's tooltip has the same information.
 func (d *pathDrawing) drawTimesColumn() {
 	room := d.timesColumn()
 	d.printf(`<g aria-hidden="true">`)
 
-	// A map without figures, or for a period in which no case moved, shows the limits that the procedure sets.
+	// A map without statistics (hasTransitions is false) shows only the time limits that the procedure sets.
 	heading := d.tr("Time budget")
 	if d.hasTransitions() {
 		heading = d.tr("Working time in each step")
 	}
 	d.writeLines(label{{"m-head", heading}}, room.start, max(0, d.titleHeight-lineHeight)/2, alignStart)
 
-	for _, card := range d.cards[:len(d.path.Steps)] { // a further card is the ending, which has no times
+	for _, card := range d.cards[:len(d.path.Steps)] { // skip the card of the final state, which has no times
 		y := card.y.middle()
 		class := "m-guide" + textIf(d.isBottleneck(card.Step), " m-over")
 		d.line(class, box{x: span{card.x.end, room.start - labelPadding}, y: around(y, 0)})
 
-		// The times are centred vertically on the guide.
+		// Centre the times vertically on the guide line.
 		d.drawTimes(card, room, y-d.timesHeight(card, room.length())/2)
 	}
 	d.printf("</g>")
 }
 
-// entranceText says where the cases of the path come from.
+// entranceText returns the caption above the first step of a drawing in a process map. The caption says where the cases
+// come from, such as "From step 3".
 func (l *pathLayout) entranceText() string { return i18n.Capitalise(l.origin(l.path)) }
 
-// drawEntranceAndExit draws the arrow into the first card. If the path leads on to a step instead of an ending, it also
-// draws an arrow out of the last card, with the number of that step.
+// drawEntranceAndExit shows how cases enter and leave one drawing of a process map. Each drawing shows one sequence of
+// a procedure's steps, called a path.
+//
+// An arrow with a caption always leads into the first step. If cases go on to another step after the path, a second
+// arrow leads out of the last step, with a caption such as "To step 4".
 func (d *pathDrawing) drawEntranceAndExit() {
 	first := d.cards[0]
 	x := first.x.middle()
 	top := first.y.start - arrowLength
 	d.drawArrow("m-onward", []image.Point{{x, top + 3}, {x, first.y.start}}, d.thickness(d.entries(d.path)))
 	measuredURL := ""
-	// The entrance of the main path, which has no letter, says how many cases were measured if moves are counted. That
-	// of an exception only says where its cases come from, and so is no link.
+	// The procedure's main path is the one without a letter. If the map has statistics, its caption counts the cases
+	// behind them, so link it to their list. On other paths the caption only names the steps that cases come from.
 	if d.path.Letter == "" && d.hasTransitions() {
 		measuredURL = d.casesURL(view.Query{Report: view.ReportFilter{MeasuredIn: d.Figures.Period}})
 	}
@@ -154,15 +166,16 @@ func (d *pathDrawing) drawEntranceAndExit() {
 	d.writeLines(exit, x, bottom+2, alignMiddle)
 }
 
-// thickness returns the width of a line that was taken count times. It grows with the square root, so that a rare
-// move can still be told from one that was never made.
+// thickness returns the stroke width, in pixels, of an arrow in a process map. The count parameter says how often cases
+// followed the arrow. The width grows with the square root of that number, so that a rare transition still looks
+// different from an unused transition. In a map without statistics, the width is a constant.
 func (d *pathDrawing) thickness(count int) float64 {
 	const thinnest, thickest, uncounted = 1.5, 8.0, 2.5
 	if !d.hasTransitions() {
 		return uncounted
 	}
 
-	// count may add up several moves, and so exceed each of them.
+	// count may be the sum of several transitions, and so exceed the largest single count.
 	most := max(count, 1)
 	for _, transition := range d.Figures.Transitions {
 		most = max(most, transition.Count)
@@ -170,15 +183,17 @@ func (d *pathDrawing) thickness(count int) float64 {
 	return thinnest + (thickest-thinnest)*math.Sqrt(float64(count)/float64(most))
 }
 
-// describeLink names the move of a link and, if moves are counted, says how often it was made.
+// describeLink returns the tooltip for a transition in a process map. The tooltip is the transition's title, followed
+// by count if the map has counts, as in "Approve: 12 times".
 func (d *pathDrawing) describeLink(link procedure.Link, count int) string {
 	return link.Transition.Title.In(d.Lang) + textIf(d.hasTransitions(), ": "+d.tr("%d {time|times}", count))
 }
 
-// drawLine draws a line between two cards. The way on to the next card stands out from returns and other jumps. If
-// moves are counted, a return or a jump that no case has taken is dotted.
+// drawLine draws an arrow between the boxes of two steps in a process map. The arrow to the next step is more prominent
+// than an arrow that goes back or skips steps. If the map shows statistics, an arrow of the latter kind is dotted when
+// no case has followed it.
 func (d *pathDrawing) drawLine(line mapLine) {
-	const bareJump = 1.5 // so that the way on stands out without counts too
+	const bareJump = 1.5 // thinner, so that the arrow to the next card stands out even without counts
 
 	class := "m-onward"
 	thickness := d.thickness(line.count)
@@ -189,8 +204,8 @@ func (d *pathDrawing) drawLine(line mapLine) {
 		thickness = bareJump
 	}
 
-	// On a map with links, a line that cases have taken leads to their list, and its tooltip is the name of that link.
-	// Any other line is only a drawing, which screen readers skip.
+	// If there is a list of the cases that followed the arrow, link to it, with the tooltip as the link's name.
+	// Otherwise hide the arrow from screen readers.
 	taken := d.taken(line, d.describeLink(line.Link, line.count))
 	element := "g"
 	attribute := `aria-hidden="true"`
@@ -203,23 +218,26 @@ func (d *pathDrawing) drawLine(line mapLine) {
 	d.printf("</%s>", element)
 }
 
-// taken links a text that counts the moves along a line to the cases that made them.
+// taken returns a hyperlink for an arrow in a process map. It leads to the list of cases that took the arrow's
+// transition. The text parameter is the caption, such as "5 times". The URL is "" if no case took the transition, or if
+// [MapOptions.CasesURL] is nil.
 func (d *pathDrawing) taken(line mapLine, text string) MapLink {
 	return d.moved(text, line.count, view.Query{
 		Report: view.ReportFilter{From: line.from, To: line.To.Name, SentBack: line.SendsBack},
 	})
 }
 
-// drawArrow draws a line with round bends through points, and a head at the last of them.
+// drawArrow draws an arrow through the given points, with rounded bends and the arrowhead at the last point. Each
+// segment must be horizontal or vertical.
 func (d *pathDrawing) drawArrow(class string, points []image.Point, thickness float64) {
-	// Labels that are placed later keep clear of the line.
+	// Record the segments as obstacles, so that labels placed later avoid the line.
 	for i := range len(points) - 1 {
 		segment := box{x: between(points[i].X, points[i+1].X), y: between(points[i].Y, points[i+1].Y)}
 		d.obstacles = append(d.obstacles, box{x: segment.x.grow(3), y: segment.y.grow(3)})
 	}
 
-	// The shaft ends at the base of the head, or a thick one would blunt its tip. The head grows with the shaft, as far
-	// as the last segment has room for it.
+	// End the shaft at the base of the arrowhead, because a thick shaft would blunt the tip. A thicker shaft gets a
+	// larger head, as far as the last segment has room.
 	last := len(points) - 1
 	heading := direction(points[last-1], points[last])
 	headLength := min(7+int(thickness*0.6), distance(points[last-1], points[last])-1)
@@ -234,7 +252,8 @@ func (d *pathDrawing) drawArrow(class string, points []image.Point, thickness fl
 	d.printf(`<path class="m-tip %s" d="M%d %dL%d %dL%d %dz"/>`, class, tip.X, tip.Y, left.X, left.Y, right.X, right.Y)
 }
 
-// roundedPath returns the data of an SVG path through points, with a curve at each bend.
+// roundedPath returns the d attribute of an SVG path that joins the points, with each corner rounded. Each segment must
+// be horizontal or vertical.
 func roundedPath(points []image.Point) string {
 	const maxBend = 26
 	last := len(points) - 1
@@ -242,8 +261,8 @@ func roundedPath(points []image.Point) string {
 	var path strings.Builder
 	fmt.Fprintf(&path, "M%d %d", points[0].X, points[0].Y)
 	for i := 1; i < last; i++ {
-		// Two bends share the segment between them, so each may curve along only half of it. The first and the last
-		// segment have a single bend.
+		// An inner segment has a bend at both ends, so each bend may use only half of its length. The first and the
+		// last segment have only one bend.
 		bend := func(neighbour int) image.Point {
 			room := distance(points[i], points[neighbour])
 			if neighbour > 0 && neighbour < last {
@@ -260,7 +279,7 @@ func roundedPath(points []image.Point) string {
 	return path.String()
 }
 
-// direction returns the step of one pixel from a towards b, which lie on a horizontal or a vertical line.
+// direction returns the unit vector from a to b. The two points must lie on one horizontal or vertical line.
 func direction(a, b image.Point) image.Point {
 	return image.Pt(cmp.Compare(b.X, a.X), cmp.Compare(b.Y, a.Y))
 }
@@ -268,11 +287,15 @@ func direction(a, b image.Point) image.Point {
 // distance returns the length of the horizontal or vertical line from a to b.
 func distance(a, b image.Point) int { return between(a.X, b.X).length() + between(a.Y, b.Y).length() }
 
-// labelReturn labels a line that sends cases back, if there is room: with its count or, on a wide map without counts,
-// with the title of its move. The label stands near the source, because returns to the same card may merge further on.
+// labelReturn labels an arrow in a process map if the arrow sends cases back to an earlier step. The label shows how
+// often cases were sent back. If the map has no counts, the wide layout shows the transition's title instead. The label
+// is omitted if there is no room.
+//
+// The label goes near the start of the arrow, because arrows to the same step may merge further on.
 func (d *pathDrawing) labelReturn(line mapLine) {
 	const reach, titleWidth, maxFromSource = 120, 130, 56
-	// The style of its line already marks a return that nobody made, so it needs no label of 0.
+	// In a map with counts (hasTransitions), an arrow that no case followed is already dotted, so it needs no label of
+	// 0.
 	isUnused := d.hasTransitions() && line.count == 0
 	if !line.SendsBack || isUnused {
 		return
@@ -281,7 +304,7 @@ func (d *pathDrawing) labelReturn(line mapLine) {
 	source := line.points[0]
 	bend := line.points[1]
 	at := source.Add(direction(source, bend).Mul(min(maxFromSource, distance(source, bend))))
-	// A detour has two bends, and its first segment can be too short for a label.
+	// On a line with two bends, the first segment can be too short for a label, so use the second.
 	if isDetour := len(line.points) == 4; isDetour {
 		next := line.points[2]
 		at = bend.Add(direction(bend, next).Mul(min(maxFromSource, distance(bend, next)/2)))
@@ -289,8 +312,8 @@ func (d *pathDrawing) labelReturn(line mapLine) {
 	region := box{x: around(at.X, reach), y: around(at.Y, 2*lineHeight)}
 	region.x.end = min(region.x.end, d.lanesWidth+timesGap) // stay out of the column of times
 
-	// If the line is a link, its label repeats that link, so the keyboard skips it. Other labels let the pointer
-	// through.
+	// If the arrow is a link, give its label the same link, but let keyboard navigation skip this duplicate. Labels
+	// without a link ignore the pointer.
 	returns := d.taken(line, d.tr("%d {return|returns}", line.count))
 	if returns.URL != "" {
 		const link = `<a href="%s" tabindex="-1" pointer-events="auto"><title>%s</title>`
@@ -301,7 +324,7 @@ func (d *pathDrawing) labelReturn(line mapLine) {
 	switch {
 	case d.isPhone && d.hasTransitions(): // the margin has room only for the number, on top of the line
 		margin := box{x: span{d.cards[0].x.end + 2, d.width}, y: around(bend.Y-lineHeight, lineHeight)}
-		d.obstacles = nil // or writeNear would try to keep the number off the line
+		d.obstacles = nil // otherwise writeNear would try to keep the number off the line
 		d.writeNear(margin, bend.X, bend.Y-lineHeight, "m-pill", label{{"m-tag m-amber", fmt.Sprint(line.count)}})
 	case d.hasTransitions():
 		words := label{{"m-count m-amber", returns.Text}}

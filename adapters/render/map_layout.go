@@ -9,17 +9,22 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// The layout of a path rests on one rule: the middle of each card is a band that no other card reaches into, in any
-// lane. Every horizontal line runs in the band of the card that it touches, and so crosses no card. A vertical line
-// runs where the rows that it passes have no card.
+// This file computes the layout of a process map, the swimlane diagram of a procedure. Each path (sequence of steps) is
+// a separate drawing. The steps are boxes, called cards, and run from top to bottom.
+//
+// No line may cross a card. To ensure this, a horizontal band through the middle of each card is kept free of all other
+// cards, in every lane. A horizontal line always runs in the band of the card that it touches. A vertical line runs
+// only where the rows that it passes have no card.
 
-// mapSize holds the measures that differ between the wide drawing and that for a phone, in pixels.
+// mapSize holds the dimensions, in pixels, that differ between the two layouts of a process map: the wide layout and
+// the phone layout.
 type mapSize struct {
 	width      int
-	lanesWidth int // the rest of the width is for the times of the steps
-	// firstDetour and nextDetour are the distance of a line that goes round cards, and of each further such line.
+	lanesWidth int // the width of the swimlanes; the rest of width shows the steps' times
+	// firstDetour is the gap between the steps' boxes and an arrow that goes round them. Each further parallel arrow is
+	// nextDetour further out.
 	firstDetour, nextDetour int
-	isPhone                 bool // there is one column, and the times are in the cards
+	isPhone                 bool // whether there is only one column, with the times inside the boxes
 }
 
 var (
@@ -27,26 +32,32 @@ var (
 	phoneMap = mapSize{width: 350, lanesWidth: 350, firstDetour: 26, nextDetour: 12, isPhone: true}
 )
 
-// The measures of a layout, in pixels.
+// Limits and lengths for the layout of a process map, the swimlane diagram of a procedure. A card is the box of one
+// step. Lengths are in pixels.
 const (
 	maxMapLanes = 6
 
 	laneMargin      = 10  // between a card and the side of its lane
 	laneCardWidth   = 250 // the usual width of a card in a lane
-	columnCardWidth = 520 // in a wide drawing without lanes
+	columnCardWidth = 520 // the width of a card in a wide drawing without lanes
 	phoneCardWidth  = 282
-	timesGap        = 28 // between the lanes and the times
+	timesGap        = 28 // between the lanes and the column that shows the steps' times
 
-	portOffset  = 12 // between the places at which lines meet the side of a card
-	arrowLength = 24 // of the line between two cards of one lane
-	timesMargin = 14 // between the times of two steps
+	portOffset  = 12 // between the points at which lines meet the side of a card
+	arrowLength = 24 // the length of the arrow between two cards in one lane
+	timesMargin = 14 // the vertical gap between the times of two steps
 )
 
-// chooseMapLanes returns the roles of each lane, in order of appearance. If there are too many, the roles of one office
-// share a lane. If there are still too many, it returns nil, and the map is drawn in a single column.
+// chooseMapLanes assigns a procedure's roles to the swimlanes (columns) of its diagram, and returns the roles of each
+// lane in order of appearance.
+//
+// It first tries to give each role its own lane. If that needs more than maxMapLanes lanes, roles of the same office,
+// such as "head@tax" and "clerk@tax", share a lane. If there are still too many lanes, the result is nil and the
+// diagram has a single column.
 func chooseMapLanes(paths procedure.Paths) [][]string {
 	ownLane := func(role string) string { return role }
-	officeLane := func(role string) string { return role[strings.Index(role, "@")+1:] } // a role may be rank@office
+	// A role may have the form rank@office.
+	officeLane := func(role string) string { return role[strings.Index(role, "@")+1:] }
 
 	for _, laneOf := range []func(string) string{ownLane, officeLane} {
 		var lanes [][]string
@@ -68,32 +79,34 @@ func chooseMapLanes(paths procedure.Paths) [][]string {
 	return nil
 }
 
-// pathLayout is one path in one size, with the places of its cards and lines.
+// pathLayout holds the positions of the boxes (cards) and arrows for one path of a process map, in either the wide or
+// the phone size. A path is a sequence of a procedure's steps that is shown as one drawing.
 type pathLayout struct {
 	*mapSubject
 	mapSize
 	path procedure.Path
 
-	laneTitles  []label // nil if there is one column
-	titleHeight int     // of the row of those titles
-	entrance    label   // stands above the first card
+	laneTitles  []label // nil if the drawing has no swimlanes
+	titleHeight int     // the height of the row of lane titles
+	entrance    label   // the caption above the first card
 	cards       []mapCard
 	lines       []mapLine
 	height      int
 }
 
-// mapLine is a link between two cards of a path.
+// mapLine is an arrow between two boxes (cards) in a process map. It represents a transition from one state to another.
 type mapLine struct {
 	procedure.Link
-	from   string // the name of the step that it leaves
+	from   string // the name of the step that the arrow leaves
 	count  int
-	isNext bool          // it is the way on, from one card to the next
+	isNext bool          // whether the arrow leads forward to the very next card
 	points []image.Point // from the source to the target; each segment is horizontal or vertical
 }
 
+// newPathLayout computes the positions of the boxes and arrows for one path (sequence of steps) of a process map.
 func newPathLayout(subject *mapSubject, path procedure.Path, size mapSize) *pathLayout {
 	layout := &pathLayout{mapSubject: subject, mapSize: size, path: path}
-	if len(path.Steps) == 0 { // the opening itself ends the case
+	if len(path.Steps) == 0 { // the procedure's cases end as soon as they are opened
 		return layout
 	}
 
@@ -105,15 +118,18 @@ func newPathLayout(subject *mapSubject, path procedure.Path, size mapSize) *path
 
 func (l *pathLayout) hasLanes() bool { return !l.isPhone && l.lanes != nil }
 
-// laneSpan returns the horizontal room of a lane.
+// laneSpan returns the horizontal extent of the swimlane with the given index. The lanes share lanesWidth equally.
 func (l *pathLayout) laneSpan(lane int) span {
 	return span{lane * l.lanesWidth / len(l.lanes), (lane + 1) * l.lanesWidth / len(l.lanes)}
 }
 
-// timesColumn returns the horizontal room of the times in a wide drawing.
+// timesColumn returns the horizontal extent of the column that shows the steps' times. Only the wide layout has this
+// column.
 func (l *pathLayout) timesColumn() span { return span{l.lanesWidth + timesGap, l.width - labelPadding} }
 
-// titleLanes sets the titles of the lanes, and the height that they need.
+// titleLanes sets l.laneTitles and l.titleHeight, which describe the headings of a process map's swimlanes. Each
+// heading names the lane's roles and, below them, the units that have those roles. titleLanes does nothing if the
+// drawing has no lanes.
 func (l *pathLayout) titleLanes() {
 	const maxLines, padding = 4, 9
 	if !l.hasLanes() {
@@ -131,7 +147,9 @@ func (l *pathLayout) titleLanes() {
 	}
 }
 
-// column returns the lane of a role, and the horizontal room of a card in it.
+// column returns the horizontal position of a step's box in a process map, given the role that does the step. The
+// results are the index of the role's swimlane, and the box's range of x coordinates. The index is 0 if the drawing has
+// no lanes.
 func (l *pathLayout) column(role string) (lane int, room span) {
 	switch {
 	case l.isPhone:
@@ -143,17 +161,21 @@ func (l *pathLayout) column(role string) (lane int, room span) {
 	lane = slices.IndexFunc(l.lanes, func(roles []string) bool { return slices.Contains(roles, role) })
 	whole := l.laneSpan(lane)
 	width := min(laneCardWidth, whole.length()-2*laneMargin)
-	return lane, around(whole.middle(), max(width, whole.length()/2)/2) // a card must not look lost in a wide lane
+	// Make the card fill at least half of a wide lane, so that it does not look lost.
+	return lane, around(whole.middle(), max(width, whole.length()/2)/2)
 }
 
-// placeCards puts the cards of the steps below each other, and then that of the ending if the path has one.
+// placeCards creates the boxes (cards) for one drawing of a process map, and positions them from top to bottom. The
+// drawing shows one sequence of steps. Each step gets a card, and so does the final state if the sequence ends in one.
+// placeCards also sets the caption above the first card, and the drawing's height.
 func (l *pathLayout) placeCards() {
 	const margin = 14
 
 	for _, step := range l.path.Steps {
 		l.cards = append(l.cards, l.newStepCard(step))
 	}
-	// Next is nil if the last step has no way forward. If it is not final, it is a step that has its card already.
+	// Only a final state needs another card. Otherwise Next is a step, which has a card elsewhere, or is nil because
+	// the last step has no way forward.
 	if next := l.path.Next; next != nil && next.Final() {
 		l.cards = append(l.cards, l.newEndingCard(next, l.cards[len(l.cards)-1]))
 	}
@@ -173,23 +195,26 @@ func (l *pathLayout) placeCards() {
 	}
 }
 
-// rejoins reports whether the path leads on to a step, and not to an ending.
+// rejoins reports whether the path's last step leads forward to another step, as opposed to a final state or nowhere.
 func (l *pathLayout) rejoins() bool { return l.path.Next != nil && !l.path.Next.Final() }
 
-// topBelow returns the top of a card that follows another. Cards in different lanes may overlap in height, but
-// neither reaches into the band of the other.
+// topBelow returns the y coordinate for the top of a box (card) in a process map, given the preceding box. It leaves
+// room for the arrow between the two boxes, and for the durations that are shown beside them.
+//
+// If the boxes are in different swimlanes, the new box may begin before the preceding box ends. It still begins below
+// that box's middle, so that horizontal arrows can pass.
 func (l *pathLayout) topBelow(above, card mapCard) int {
 	halfHeight := card.y.length() / 2
 	top := above.y.end + arrowLength
 	if card.lane != above.lane {
 		clearance := laneMargin
-		if card.linksTo(above.State) { // that line needs room to turn, and for its arrow
+		if card.linksTo(above.State) { // the arrow back to the upper card needs room for its bend and its head
 			clearance = arrowLength + laneMargin
 		}
 		top = max(above.y.middle()+portOffset+arrowLength+4, above.y.end+clearance+portOffset-halfHeight)
 	}
 
-	if card.Final() || l.isPhone { // it has no times beside it
+	if card.Final() || l.isPhone { // no times are shown beside this card
 		return top
 	}
 	room := l.timesColumn().length()
@@ -197,32 +222,37 @@ func (l *pathLayout) topBelow(above, card mapCard) int {
 	return max(top, above.y.middle()+pitch-halfHeight)
 }
 
-// jump is a link within a path, other than the way on. upper and lower are the indexes of its two cards.
+// jump is an arrow in a process map that does not simply lead to the next box: it goes back, or skips steps. The fields
+// upper and lower are the indexes of its two boxes in pathLayout.cards.
 type jump struct {
 	mapLine
 	upper, lower int
 	isDownward   bool
 }
 
-// detour is the place of a jump that goes round the cards between its ends.
+// detour is the route of a process-map arrow that must go round the boxes between its two ends, on their left or right.
 type detour struct {
-	rows        span // the indexes of its two cards
-	side, level int  // side is -1 for left and 1 for right; level 0 is nearest to the cards
+	rows        span // the indexes of the arrow's upper and lower box
+	side, level int  // side is -1 for left and 1 for right; level 0 is nearest to the boxes
 }
 
-// routeLines adds the lines between the cards: first those that lead on to the next card, and then the jumps.
+// routeLines computes the arrows between the boxes (cards) of a process-map drawing, and stores them in l.lines. The
+// arrows to the next card come first, followed by the arrows that go back or skip steps. The cards must already have
+// their positions.
 func (l *pathLayout) routeLines() {
 	var jumps []jump
 	for from, card := range l.cards {
 		for _, link := range distinctLinks(card.Links) {
-			// to is -1 if the target has no card in this path. Such a link is not routed here; a step of another path
-			// is pointed to by a small tag on the card, or by the arrow that leaves the path.
+			// The index is -1 if the target has no card in this drawing. A step in another drawing gets no line here: a
+			// tag on the card, or the arrow that leaves the path, points to it instead.
 			to := slices.IndexFunc(l.cards, func(c mapCard) bool { return c.State == link.To })
-			// A return is drawn as a return even if its target happens to be the next card.
+			// A transition that sends the case back is drawn as a backward arrow, even if its target happens to be the
+			// next card.
 			line := mapLine{Link: link, from: card.Name, count: l.linkCount(card.Step, link)}
 			line.isNext = to == from+1 && !link.SendsBack
 
-			// Almost every step can end in a withdrawal or a refusal, and those lines would hide the path.
+			// Omit jumps to endings such as a withdrawal or a refusal. Almost every step has them, and the lines would
+			// obscure the path.
 			isGivingUp := link.To.Final() && link.To.Outcome != procedure.Done
 			switch {
 			case line.isNext:
@@ -234,7 +264,7 @@ func (l *pathLayout) routeLines() {
 		}
 	}
 
-	// Short jumps come first, so that longer ones go round them.
+	// Route short jumps first, so that longer jumps go round them.
 	slices.SortStableFunc(jumps, func(a, b jump) int { return cmp.Compare(a.lower-a.upper, b.lower-b.upper) })
 	var detours []detour
 	for _, j := range jumps {
@@ -245,14 +275,16 @@ func (l *pathLayout) routeLines() {
 			j.points = l.routeDetour(place)
 		}
 
-		if j.isDownward { // both kinds of route run upwards, but the arrow must end at the target
+		if j.isDownward { // the points run upwards, but the arrow must end at the target
 			slices.Reverse(j.points)
 		}
 		l.lines = append(l.lines, j.mapLine)
 	}
 }
 
-// distinctLinks keeps the first of the links that would be drawn as the same line.
+// distinctLinks removes duplicates from a step's links (its transitions to other states), so that a process map does
+// not draw the same arrow twice. Two links are duplicates if they lead to the same state, and either both or neither
+// send the case back. The argument is not modified.
 func distinctLinks(links []procedure.Link) (distinct []procedure.Link) {
 	for _, link := range links {
 		isSame := func(other procedure.Link) bool { return other.To == link.To && other.SendsBack == link.SendsBack }
@@ -263,7 +295,8 @@ func distinctLinks(links []procedure.Link) (distinct []procedure.Link) {
 	return distinct
 }
 
-// routeOnward returns the line from a card to the top of the next.
+// routeOnward returns the points of the arrow from one box (card) of a process map to the top of the next box. Within
+// one swimlane, the arrow runs straight down. Otherwise it leaves the side of the first box and then turns down.
 func routeOnward(from, to mapCard) []image.Point {
 	x := to.x.middle()
 	if from.lane == to.lane {
@@ -274,8 +307,11 @@ func routeOnward(from, to mapCard) []image.Point {
 	return []image.Point{{from.sideTowards(x), y}, {x, y}, {x, to.y.start}}
 }
 
-// routeThroughLane returns a line with one bend from the lower card of a jump to the upper one, through the lane of
-// either. It returns nil if both lanes have a card in the way, or if they are the same.
+// routeThroughLane tries to join two boxes (cards) of a process map with an L-shaped line. The vertical part runs in
+// the swimlane of one of the two boxes. The returned points go from the lower box to the upper box.
+//
+// It returns nil if the boxes are in the same lane, or if other boxes block both lanes. The caller then routes the line
+// round the boxes instead.
 func (l *pathLayout) routeThroughLane(j jump) []image.Point {
 	const besideArrow, besideReturn = 34, 18
 
@@ -285,7 +321,8 @@ func (l *pathLayout) routeThroughLane(j jump) []image.Point {
 		return !slices.ContainsFunc(l.cards[j.upper+1:j.lower], func(c mapCard) bool { return c.lane == lane })
 	}
 
-	// Returns that share a card may merge, but a move forward must not merge with them.
+	// Arrows that send cases back may share a line where they meet a card. Shift a forward arrow sideways, so that it
+	// does not run on top of them.
 	outward := cmp.Compare(lower.lane, upper.lane)
 	shift := 0
 	if !j.SendsBack {
@@ -299,14 +336,16 @@ func (l *pathLayout) routeThroughLane(j jump) []image.Point {
 		x := upper.x.middle() - outward*shift
 		return []image.Point{{lower.sideTowards(x), lower.upwardPort()}, {x, lower.upwardPort()}, {x, upper.y.end}}
 	case isFree(lower.lane):
-		// The line leaves the top of the lower card beside the arrow that enters it there.
+		// Leave the top of the lower card off-centre, to avoid the arrow that enters there.
 		x := lower.x.middle() + outward*(besideArrow+shift)
 		return []image.Point{{x, lower.y.start}, {x, upper.y.middle()}, {upper.sideTowards(x), upper.y.middle()}}
 	}
 	return nil
 }
 
-// findDetour chooses the side of a jump that has more room, and there the innermost level that is not taken.
+// findDetour chooses the route for a process-map arrow that must go round the boxes between its two ends. It picks the
+// side, left or right, that has more room. On that side, it stays as near to the boxes as it can without running on top
+// of another arrow. The taken parameter lists the routes that other arrows already use.
 func (l *pathLayout) findDetour(j jump, taken []detour) detour {
 	place := detour{rows: span{j.upper, j.lower}, side: 1}
 	if cards := l.extent(place.rows); cards.start > l.lanesWidth-cards.end {
@@ -322,7 +361,9 @@ func (l *pathLayout) findDetour(j jump, taken []detour) detour {
 	return place
 }
 
-// extent returns the horizontal room of the cards from the first of rows to the last, including both.
+// extent returns the horizontal range that a run of consecutive boxes (cards) covers in a process map. An arrow that
+// goes round these boxes must stay outside that range. The rows parameter holds the indexes of the first and the last
+// box, both inclusive.
 func (l *pathLayout) extent(rows span) span {
 	all := l.cards[rows.start].x
 	for _, card := range l.cards[rows.start : rows.end+1] {
@@ -331,8 +372,11 @@ func (l *pathLayout) extent(rows span) span {
 	return all
 }
 
-// routeDetour returns a line with two bends from the lower card of a detour to the upper one. Levels for which there
-// is no room merge at the edge.
+// routeDetour returns the points of a U-shaped line that joins two boxes of a process map by going round the boxes
+// between them. The points run from the lower box to the upper box.
+//
+// Several such lines can run side by side, and place.level says how far out this line is. No line goes beyond the edge
+// of the drawing, so the outermost lines may merge.
 func (l *pathLayout) routeDetour(place detour) []image.Point {
 	const edge = 4
 

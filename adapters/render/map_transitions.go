@@ -8,28 +8,33 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// TransitionGroup is a part of a [TransitionTable]: the opening, a step, or the moves that most steps share.
+// TransitionGroup is one section of the table that [TransitionTable] returns. A section lists the transition that opens
+// a case, the transitions of one step, or the transitions that are declared for all steps.
 type TransitionGroup struct {
-	// Title is the number and the duty of a step, or says what else the group is.
+	// Title is the section's heading. For a step, it is the step's number and duty (task).
 	Title string
-	// Notes give the holder of a step, its time limits and its requests.
+	// Notes describe a step: its assignee, its time limits, and any work that it requests from other offices.
 	Notes []string
-	// Transitions are in the order of the file.
+	// Transitions are in the order of the procedure file.
 	Transitions []TransitionRow
 }
 
-// TransitionRow describes a move.
+// TransitionRow describes one transition of a procedure in words, as a row of a [TransitionTable].
 type TransitionRow struct {
-	// Title is what the move is called.
+	// Title is the transition's display name.
 	Title string
-	// Targets say where each branch leads and, if there are several, under which condition.
+	// Targets says where the transition leads. If there are several possible results, each has its own element, which
+	// includes the condition for that result.
 	Targets []string
-	// Conditions says who makes the move, when, and with what.
+	// Conditions says who may make the transition, when it is allowed, and which inputs it needs.
 	Conditions string
 }
 
-// TransitionTable lists all moves of a procedure with their conditions, including those that its [Map] omits because they
-// stay in a step. The steps are in the order of the map, and have its allowances if the options are the same.
+// TransitionTable describes every transition of a procedure in words, grouped by step. The table accompanies the
+// diagram that [Map] draws, which omits conditions and transitions that stay in the same step.
+//
+// The steps are in the same order as in the diagram. Pass the same options as to Map, so that both show the same time
+// budgets.
 func TransitionTable(proc *view.Procedure, options MapOptions) []TransitionGroup {
 	printer := procedurePrinter{NewPrinter(options.Lang), newProcedurePhrases(options.Lang, *proc)}
 	table := transitionTable{printer, proc, newMapSubject(proc, options)}
@@ -41,7 +46,8 @@ func TransitionTable(proc *view.Procedure, options MapOptions) []TransitionGroup
 		groups = append(groups, table.stepGroup(step))
 	}
 
-	// A move under "everywhere" in the file is listed once, not at each step. It has no row if every step is excepted.
+	// List a transition under the file's "everywhere" key once, instead of at each step. It gets no row if its except
+	// list names every step.
 	shared := TransitionGroup{Title: table.Tr("At every step")}
 	for _, written := range proc.Definition.Everywhere {
 		row, ok := table.sharedRow(written, steps)
@@ -55,7 +61,8 @@ func TransitionTable(proc *view.Procedure, options MapOptions) []TransitionGroup
 	return groups
 }
 
-// transitionTable describes moves in the words of the printed text of a procedure.
+// transitionTable builds the sections and rows of [TransitionTable]. It embeds a procedurePrinter, so that the table
+// uses the same wording as the procedure's plain-text form.
 type transitionTable struct {
 	procedurePrinter
 	proc  *view.Procedure
@@ -66,21 +73,23 @@ func (t transitionTable) state(name string) view.State {
 	return t.proc.States[slices.IndexFunc(t.proc.States, func(s view.State) bool { return s.Name == name })]
 }
 
-// transition returns the move of a state for an event, which that state must have.
+// transition returns the named state's transition for an event. It panics if there is no such state or transition.
 func (t transitionTable) transition(state, event string) view.Transition {
 	transitions := t.state(state).Transitions
 	return transitions[slices.IndexFunc(transitions, func(m view.Transition) bool { return m.Event == event })]
 }
 
-// stepGroup describes a step with its own moves.
+// stepGroup returns one step's section in the table of a procedure's transitions. The section has a heading, notes on
+// the step's assignee and time limit, and a row for each of the step's transitions. It omits transitions that are
+// declared for all steps, because those have their own section.
 func (t transitionTable) stepGroup(step procedure.Step) TransitionGroup {
 	limit := step.Within.Text().In(t.Lang)
-	if len(step.Within.Limits) > 0 { // otherwise the text is the reason why there is none
+	if len(step.Within.Limits) > 0 { // otherwise the text is the reason why the step has no limit
 		limit = t.Tr("map::time limit %s", limit)
 	}
 
 	assignee := t.phrases.role(step.Owner)
-	if step.At != "" { // another office does the step, and the owner waits for it
+	if step.At != "" { // another office does the step, while the owner waits for it
 		assignee = t.drawn.roleTitle(step.At) + " · " + t.Tr("%s follows up", assignee)
 	}
 
@@ -88,7 +97,7 @@ func (t transitionTable) stepGroup(step procedure.Step) TransitionGroup {
 		Title: step.Number + ". " + step.Duty.In(t.Lang),
 		Notes: []string{joinPhrases(" · ", assignee, t.drawn.measuredBudget(step), limit)},
 	}
-	if len(step.Steps) > 1 { // the other office has several steps of its own, whose order the note shows
+	if len(step.Steps) > 1 { // list the other office's own steps in order
 		duty := func(there procedure.OfficeStep) string { return there.Duty.In(t.Lang) }
 		group.Notes = append(group.Notes, joinMapped(step.Steps, " → ", duty))
 	}
@@ -98,21 +107,22 @@ func (t transitionTable) stepGroup(step procedure.Step) TransitionGroup {
 		group.Notes = append(group.Notes, strings.TrimSpace(line.String()))
 	}
 
-	// The definition has the moves in the order of the file, and without those that TransitionTable lists for every step.
+	// Use the definition, because it has the transitions in file order and without those declared for all steps.
 	for _, written := range t.proc.Definition.State(step.Name).Transitions {
 		group.Transitions = append(group.Transitions, t.row(t.transition(step.Name, written.Event)))
 	}
 	return group
 }
 
-// sharedRow describes a move of everywhere, and names the steps that lack it. It reports false if all of them do.
+// sharedRow returns the table row for a transition that a procedure declares once for all steps, under the key
+// "everywhere". The row names any steps that are excepted. If every step is excepted, ok is false.
 func (t transitionTable) sharedRow(shared procedure.TransitionDef, steps []procedure.Step) (row TransitionRow, ok bool) {
 	var except []string
 	for _, step := range steps {
 		switch {
 		case slices.Contains(shared.Except, step.Name):
 			except = append(except, step.Number)
-		case !ok: // the first step that has the move stands for all
+		case !ok: // describe the transition from the first step that has it
 			row = t.row(t.transition(step.Name, shared.Event))
 			ok = true
 		}

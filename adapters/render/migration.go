@@ -7,12 +7,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// migrationText lists the cases that migrate, and then the reasons for which others stay, with their cases.
+// migrationText formats the result of migrating open cases to another version of their procedure. It lists the cases
+// that migrate, followed by the cases that stay on the old version, grouped by reason.
 func migrationText(migration view.Migration, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.writeMigrationTotals(&migration)
 	p.writeMigratedCases(&migration, "")
-	if migration.Later > 0 { // a migration must not look like a way to improve the on-time figures
+	if migration.Later > 0 { // say that the applicant's original due date still counts
 		p.Line("%s", p.Tr("The new version gives more time to %s. The original due dates do not change.", p.Cases(migration.Later)))
 	}
 	for _, waived := range migration.Waived {
@@ -24,7 +25,7 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 		p.writeMigratedCases(&migration, staying.Reason)
 	}
 
-	if migration.Advice != "" { // it says what to do with the cases that stay, and is empty if none does
+	if migration.Advice != "" { // advice on the cases that stay; empty if no case stays
 		p.Line("%s", migration.Advice)
 	}
 	if migration.DryRun {
@@ -33,7 +34,9 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 	return p.String() + missingText(migration.Missing, lang)
 }
 
-// writeMigrationTotals names the two versions, and counts the cases that migrate and those that stay.
+// writeMigrationTotals writes the first lines of a report on migrating cases to another version of their procedure. The
+// lines name the two versions, and count the cases that migrate and the cases that stay. For a confidential procedure
+// (m.IsUncounted), the counts include only the cases that the reader may see.
 func (p *Printer) writeMigrationTotals(m *view.Migration) {
 	p.Line("%s", p.Tr("%s, version %d → version %d", m.Title, m.From, m.To))
 	if m.IsUncounted {
@@ -53,7 +56,11 @@ func (p *Printer) writeMigrationTotals(m *view.Migration) {
 	}
 }
 
-// writeMigratedCases writes the cases that stay for a reason, or those that migrate for "".
+// writeMigratedCases writes one table of a report on migrating cases to another version of their procedure. The table
+// lists cases with their due dates.
+//
+// The report has a table of the cases that migrate, and a further table for each reason why cases stay on the old
+// version. The reason parameter selects the table, and "" selects the cases that migrate.
 func (p *Printer) writeMigratedCases(migration *view.Migration, reason string) {
 	var rows Table
 	for i := range migration.Cases {
@@ -62,8 +69,8 @@ func (p *Printer) writeMigratedCases(migration *view.Migration, reason string) {
 			continue
 		}
 
-		// Each due date has a row, and only the first of them names the case.
-		// Dues is never empty, so no case is left out.
+		// Write a row for each due date, and name the case only in the first row. Dues is never empty, so every case
+		// appears.
 		number := c.Number + textIf(c.AnyOverdue, " "+p.lateMark(c.ResultOverdue))
 		cells := []string{number, truncate(c.StateTitle, 30), truncate(c.Assignee.Label(), 30)}
 		for _, due := range c.Dues {

@@ -8,10 +8,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// maxMissingNamed is how many missing districts a text names.
+// maxMissingNamed is the most districts or cases that a warning about incomplete data lists by name. The rest are only
+// counted.
 const maxMissingNamed = 20
 
-// missingText returns one line, or "" if nothing is missing. It names up to twenty districts and counts the rest.
+// missingText returns a one-line warning that a response is incomplete because some districts could not be read. It
+// names up to maxMissingNamed districts and counts the rest. It returns "" if m is empty.
 func missingText(m view.Missing, lang i18n.Lang) string {
 	if len(m) == 0 {
 		return ""
@@ -29,7 +31,8 @@ func missingText(m view.Missing, lang i18n.Lang) string {
 	return p.String()
 }
 
-// damagedText returns one line, or "" if no case is damaged.
+// damagedText returns a one-line warning that a response is incomplete because the journals of some cases are corrupt.
+// It returns "" if there are no such cases.
 func damagedText(damaged []view.DamagedCase, lang i18n.Lang) string {
 	if len(damaged) == 0 {
 		return ""
@@ -41,7 +44,9 @@ func damagedText(damaged []view.DamagedCase, lang i18n.Lang) string {
 	return p.String()
 }
 
-// damagedList names as many cases as missingText names districts, and counts the rest.
+// damagedList returns a comma-separated list of cases with corrupt journals, for use in a warning. It gives up to
+// maxMissingNamed case numbers and counts the rest. Cases whose numbers are hidden from the reader are counted
+// separately.
 func damagedList(damaged []view.DamagedCase, lang i18n.Lang) string {
 	var numbers []string
 	for _, c := range damaged {
@@ -61,7 +66,8 @@ func damagedList(damaged []view.DamagedCase, lang i18n.Lang) string {
 	return strings.Join(items, ", ")
 }
 
-// incompleteText says which districts and cases a response lacks, or is "".
+// incompleteText returns warning lines about the unreadable districts and corrupt cases that a response leaves out. It
+// returns "" if the response is complete.
 func incompleteText(asOf view.AsOf, lang i18n.Lang) string {
 	return missingText(asOf.Missing, lang) + damagedText(asOf.Damaged, lang)
 }

@@ -38,18 +38,19 @@ func (p *Printer) decimal(f float64) string {
 	return strings.Replace(fmt.Sprintf("%.1f", f), ".", p.Tr("number::."), 1)
 }
 
-// fractionalCount is [FormatCount] for a count in which a case may be a fraction. It has a decimal unless it is whole.
+// fractionalCount formats a count that may be fractional, as when two units share the blame for one late step. A whole
+// number is formatted by [FormatCount]. Other numbers get one decimal place, and those below 0.1 are shown as "<0.1".
 func (p *Printer) fractionalCount(n float64) string {
 	switch {
 	case n == math.Trunc(n):
 		return FormatCount(int(n))
-	case n < 0.1: // it must not read as none
+	case n < 0.1: // a small share must not be rounded to zero
 		return "<" + p.decimal(0.1)
 	}
 	return p.decimal(n)
 }
 
-// overrunHours formats seconds of excess for a table. None is written as "·".
+// overrunHours formats an overrun (time beyond a time budget) for a table cell. Zero is written as "·".
 func (p *Printer) overrunHours(seconds int64) string {
 	if seconds == 0 {
 		return FormatCount(0)
@@ -57,8 +58,8 @@ func (p *Printer) overrunHours(seconds int64) string {
 	return FormatOverrun(seconds, p.Lang)
 }
 
-// FormatOverrun formats a sum of the excess of many cases. Above a hundred hours it is rounded to the hour, because the
-// minutes would only make it harder to read.
+// FormatOverrun formats a total overrun (working time beyond time budgets) in hours and minutes, such as "7 h 15 min".
+// Above 100 hours it rounds to whole hours, because minutes would only make the total harder to read.
 func FormatOverrun(seconds int64, lang i18n.Lang) string {
 	sum := time.Duration(seconds) * time.Second
 	if sum > 100*time.Hour {

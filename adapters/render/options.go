@@ -7,13 +7,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// optionsText lists the possible commands with their forms, then the others with the reasons.
+// optionsText formats the commands that a user could send for a case. It first lists the commands that are possible
+// now, each with its inputs. It then lists the other commands, each with the reason why it would be refused.
 func optionsText(options view.Options, lang i18n.Lang) string {
 	p := NewPrinter(lang)
-	// An ended case may still have options, such as corrections, so the list goes on after this line.
+	// Do not return early for an ended case, because it may still accept commands such as corrections.
 	if options.IsEnded {
 		p.Line("%s", p.Tr("The case has ended."))
-	} else if len(options.Options) == 0 { // an applicant is shown only their own moves, and may have none
+	} else if len(options.Options) == 0 { // applicants see only their own commands, and may have none
 		p.WriteString(p.Tr("There is nothing to do.\n"))
 	}
 	p.writeCaveat("", options.Caveat)
@@ -35,7 +36,8 @@ func optionsText(options view.Options, lang i18n.Lang) string {
 	return p.String()
 }
 
-// writeOption writes a possible command with its form, and the effects that it would have.
+// writeOption writes a command that the user can send for a case: its name, its title and a table of its inputs. If the
+// option has a preview, it also writes what the command would change.
 func (p *Printer) writeOption(option *view.Option) {
 	p.Line("%s — %s", option.Event, option.Title)
 	p.Table("  ", 3, mapSlice(option.Form, p.formFieldRow)...)
@@ -44,18 +46,19 @@ func (p *Printer) writeOption(option *view.Option) {
 	}
 }
 
-// writeEffects writes a line for each effect of a command.
+// writeEffects writes a line for each change that a command makes, or would make, to a case.
 func (p *Printer) writeEffects(effects []view.Effect) {
 	for _, effect := range effects {
 		p.Line("  → %s: %s", effect.Title, effect.Text)
 	}
 }
 
-// formFieldRow returns the key of a field, whether it must be given, and which values it takes.
+// formFieldRow returns the table row that describes one input of a command. The three cells are the input's name,
+// whether it is required, and a description with the accepted values.
 func (p *Printer) formFieldRow(field view.FormField) []string {
 	var need string
 	switch {
-	case field.IsGiven: // it may be required, but the user has nothing left to supply for it
+	case field.IsGiven: // checked first, because even a required input then needs nothing more
 		need = p.Tr("provided")
 	case field.Required:
 		need = p.Tr("required")
@@ -75,7 +78,9 @@ func (p *Printer) formFieldRow(field view.FormField) []string {
 	return []string{field.Name, need, about}
 }
 
-// fieldChoices says how a value of the field's type is typed or, if the type has no such text, lists the choices.
+// fieldChoices describes the values that an input of a command accepts. If the input's type has a format hint, such as
+// "a date, such as 2026-12-24", the hint is the only element. Otherwise the result lists the input's allowed values, if
+// any.
 func (p *Printer) fieldChoices(field *view.FormField) []string {
 	if howToType := field.ValueType.TypedText(); !howToType.IsZero() {
 		return []string{howToType.In(p.Lang)}
@@ -88,8 +93,8 @@ func (p *Printer) fieldChoices(field *view.FormField) []string {
 	return choices
 }
 
-// formKeys lists the keys of a form in brackets, with "?" after those that are not required. It returns "" for an
-// empty form.
+// formKeys lists the names of a command's inputs, as in " [reason, note?]". A question mark follows each input that is
+// not required. It returns "" if there are no inputs.
 func formKeys(form view.Form) string {
 	keys := mapSlice(form, func(field view.FormField) string { return field.Name + textIf(!field.Required, "?") })
 	return textIf(len(keys) > 0, " ["+strings.Join(keys, ", ")+"]")

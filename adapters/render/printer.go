@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Printer builds text for a terminal in one language. It adds tables and numbers to the sentences
-// of [i18n.Printer]. A front end uses it to print results of its own in the same style as responses.
+// Printer builds text for a terminal in one language. It extends [i18n.Printer] with methods for tables and numbers. A
+// command-line program can use a Printer to format its own results in the same style as [Text].
 type Printer struct{ i18n.Printer }
 
 // NewPrinter returns an empty printer for a language.
@@ -24,6 +24,6 @@ func (p *Printer) writeIndented(indent, text string) {
 	}
 }
 
-// formatDate formats a date that belongs to no district, with the day first. For any other use
-// [calendar.Zone.FormatDate].
+// formatDate formats a date with the day first, such as "24/12/2026". Use it only for dates that do not belong to a
+// district. For a district's dates, use [calendar.Zone.FormatDate], which follows the local date order.
 func formatDate(d calendar.Date) string { return calendar.Zone{}.FormatDate(d) }

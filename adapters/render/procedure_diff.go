@@ -10,47 +10,50 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ProcedureDiff describes the differences between two versions of a procedure in a lawyer's terms.
+// ProcedureDiff describes in words the differences between two versions of a procedure, for a reader such as a lawyer.
 type ProcedureDiff struct {
-	Title string           `json:"title"` // of To
-	From  *view.VersionRef `json:"from"`  // null if To is the first version; then there are no differences
+	Title string           `json:"title"` // the procedure's title in the To version
+	From  *view.VersionRef `json:"from"`  // null if To is the first version; Differences is then empty
 	To    view.VersionRef  `json:"to"`
-	// SameRules reports that cases run the same way in both, even if texts differ.
+	// SameRules reports whether cases run the same way under both versions, even if titles and other texts differ.
 	SameRules   bool         `json:"same_rules"`
 	Differences []Difference `json:"differences"`
-	SameSteps   int          `json:"same_steps"` // states without any difference
+	SameSteps   int          `json:"same_steps"` // the number of states that are unchanged
 }
 
-// The values of Difference.Change.
+// The values of Difference.Change. They say what happened to a part of a procedure, such as a state or a timer.
 const (
 	DifferenceNew     = "new"     // only the later version has the part
-	DifferenceGone    = "gone"    // only the earlier version has it
-	DifferenceChanged = "changed" // both have it, and one of its properties differs
+	DifferenceGone    = "gone"    // only the earlier version has the part
+	DifferenceChanged = "changed" // both versions have the part, but one of its properties differs
 )
 
-// Difference is one change. Path is its location in the file. Was and Is are empty where there
-// was or is no value.
+// Difference is one change between two versions of a procedure. Path is the location in the procedure file, such as
+// "states.review.within". Was and Is describe the old and the new value, and are empty if there is no such value.
 type Difference struct {
-	Change string `json:"change"` // new, gone, changed
+	Change string `json:"change"` // "new", "gone" or "changed"
 	Path   string `json:"path"`
-	Of     string `json:"of"`   // title of the state, move, timer etc.; empty for the procedure itself
-	What   string `json:"what"` // the property that changed; empty if Of is new or gone
+	Of     string `json:"of"`   // the title of the state, timer or other part; empty for the whole procedure
+	What   string `json:"what"` // the property that changed; empty if the whole part is new or gone
 	Was    string `json:"was"`
 	Is     string `json:"is"`
 
-	// removed and added are Was and Is without the items that they share.
+	// For a list, removed holds the items that are only in Was, and added holds the items that are only in Is.
 	removed, added string
 }
 
-// NewProcedureDiff compares two versions; from is the zero value if to is the first.
-// Differences are in lang, except where only the other language changed.
+// NewProcedureDiff compares an earlier version of a procedure with a later version. If there is no earlier version,
+// pass the zero value as the first argument. The result then has no differences.
+//
+// The differences are described in the given language. A procedure has its texts in both Vietnamese and English. If a
+// text changed only in the other language, that difference is described in the other language.
 func NewProcedureDiff(from, to view.Procedure, lang i18n.Lang) ProcedureDiff {
 	diff := ProcedureDiff{Title: to.Title.In(lang), To: to.VersionRef, Differences: []Difference{}}
-	if from.Machine == nil { // a first version, with nothing to compare it to
+	if from.Machine == nil { // there is no earlier version to compare with
 		return diff
 	}
 
-	// Both sides refer to parts by their titles in to, so that a new title does not make each reference a difference.
+	// Use the new version's titles on both sides, so that retitling a part does not change every reference to it.
 	differencesIn := func(lang i18n.Lang) []Difference {
 		return differences(sections(from, to, lang), sections(to, to, lang))
 	}
@@ -59,8 +62,8 @@ func NewProcedureDiff(from, to view.Procedure, lang i18n.Lang) ProcedureDiff {
 	diff.Differences = append(diff.Differences, decisionDifference(from, to, lang)...)
 	diff.Differences = append(diff.Differences, differencesIn(lang)...)
 
-	// A text may have changed only in the language that the reader does not use. A place that differs in both is
-	// reported once, in the reader's.
+	// Compare again in the other language, because a text may have changed only there. Skip any location that has
+	// already been reported.
 	otherLang := i18n.EN
 	if lang.Known() != i18n.VI {
 		otherLang = i18n.VI
@@ -79,7 +82,8 @@ func hasDifferenceAt(all []Difference, path string) bool {
 	return slices.ContainsFunc(all, func(d Difference) bool { return d.Path == path })
 }
 
-// countSameStates counts the states that both versions have, and in which none of the differences lies.
+// countSameStates returns how many states are unchanged between two versions of a procedure. A state counts if both
+// versions have it, and none of the given differences has a Path within it.
 func countSameStates(from, to view.Procedure, all []Difference) int {
 	count := 0
 	for _, state := range to.States {
@@ -93,8 +97,11 @@ func countSameStates(from, to view.Procedure, all []Difference) int {
 	return count
 }
 
-// decisionDifference reports that another step decides a case, if both versions have a deciding step. The moves that
-// change with it are reported too, but do not say why.
+// decisionDifference checks whether the deciding step changed between two versions of a procedure. That is the step in
+// which the case is decided. If it changed, the result holds one difference. The result is nil if the step is the same,
+// or if either version names no such step.
+//
+// Without this difference, the reader would see only the resulting changes to transitions, and not their cause.
 func decisionDifference(from, to view.Procedure, lang i18n.Lang) []Difference {
 	was := from.Definition.Decides
 	is := to.Definition.Decides
@@ -102,7 +109,7 @@ func decisionDifference(from, to view.Procedure, lang i18n.Lang) []Difference {
 		return nil
 	}
 
-	// Name the steps by their titles, unless those would not tell them apart.
+	// Name the steps by their titles, unless the titles are equal.
 	w := newProcedurePhrases(lang, to, from)
 	if w.stateTitle(was) != w.stateTitle(is) {
 		was = w.stateTitle(was)
@@ -111,8 +118,8 @@ func decisionDifference(from, to view.Procedure, lang i18n.Lang) []Difference {
 	return []Difference{{Change: DifferenceChanged, Path: "decides", What: w.tr("deciding step"), Was: was, Is: is}}
 }
 
-// procedureDiffText lists the differences, and then counts the unchanged states. Of a first version it only says that
-// it is new.
+// procedureDiffText formats the differences between two versions of a procedure for a terminal, one per line, followed
+// by the number of unchanged states. If there is no earlier version, it only says that the procedure is new.
 func procedureDiffText(diff ProcedureDiff, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	name := func(ref view.VersionRef) string {
@@ -137,7 +144,8 @@ func procedureDiffText(diff ProcedureDiff, lang i18n.Lang) string {
 	return p.String()
 }
 
-// DifferenceLine describes a difference, as one line of the text of a [ProcedureDiff].
+// DifferenceLine describes one difference between two versions of a procedure in a line of text, without a final
+// newline. For example, it returns "Review: 5 days instead of 7 days".
 func DifferenceLine(x Difference, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	switch x.Change {
@@ -151,21 +159,23 @@ func DifferenceLine(x Difference, lang i18n.Lang) string {
 	return p.String()
 }
 
-// differenceSentence describes a changed property. If items of a list came or went, it names only those.
+// differenceSentence describes a property that changed between two versions of a procedure, as in "Review: 5 days
+// instead of 7 days". If the property is a list, the sentence names only the items that were added or removed.
 func (p *Printer) differenceSentence(change *Difference) string {
-	// The general form begins with Of, which is the new title of the part, and would say that title twice. The title
-	// of the procedure itself has the path "title" and no Of, so the general form suits it. So it does a step that
-	// gains or loses a title of its own, which has only one to name.
+	// Use special wording for a changed title. The usual sentence starts with Of, so it would show the new title twice.
+	// The usual sentence is fine for the procedure's own title, whose path is "title" and whose Of is empty. It is also
+	// fine for a step that gains or loses a title.
 	if strings.HasSuffix(change.Path, ".title") && change.Was != "" && change.Is != "" {
 		return p.Tr("«%s» is now called «%s»", change.Was, change.Is)
 	}
 
 	was, is := change.removed, change.added
-	if was == "" && is == "" { // as when a list has only changed its order
+	if was == "" && is == "" { // no item was added or removed; the list may have been reordered
 		was, is = change.Was, change.Is
 	}
 
-	// "No longer" alone would hide that one person may now make both moves.
+	// Spell out a change to the separation of duties. A plain "no longer" would hide that one person may now make both
+	// transitions.
 	if strings.HasSuffix(change.Path, ".not_by") {
 		var parts []string
 		if was != "" {
@@ -177,7 +187,8 @@ func (p *Printer) differenceSentence(change *Difference) string {
 		return change.Of + ": " + strings.Join(parts, "; ")
 	}
 
-	// Of is empty for the procedure itself, and What for the length of a time limit, which has no label.
+	// Of is empty for the procedure itself. What is empty for an unlabelled property, such as the length of a time
+	// limit.
 	subject := change.Of + textIf(change.Of != "" && change.What != "", ", ") + change.What
 	switch {
 	case was == "":

@@ -7,7 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-// procedureFiguresText returns the headline of a process map, a row for each step, and the moves that cases have made.
+// procedureFiguresText formats the statistics of one procedure for a terminal. It shows the numbers of pending and
+// overdue cases, the bottleneck step, a table of steps, and how often cases went from one state to another.
 func procedureFiguresText(doc report.ProcedureMap, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(incompleteText(doc.AsOf, lang))
@@ -16,7 +17,7 @@ func procedureFiguresText(doc report.ProcedureMap, lang i18n.Lang) string {
 	if doc.InGoneSteps > 0 {
 		p.Line("%s", p.Tr("Open cases in a step that this version no longer has: %d", doc.InGoneSteps))
 	}
-	if doc.Bottleneck != nil { // there is none if no step has gone over its time
+	if doc.Bottleneck != nil { // nil if no step exceeded its time budget
 		step := doc.Step(*doc.Bottleneck)
 		p.Line("%s", p.Tr("The bottleneck is step %[2]s: %[3]s of overrun in %[1]d {case|cases}",
 			step.Over, step.Number, FormatOverrun(step.OverrunSeconds, p.Lang)))
@@ -31,7 +32,8 @@ func procedureFiguresText(doc report.ProcedureMap, lang i18n.Lang) string {
 	return p.String()
 }
 
-// writeStepFigures writes a row for each step.
+// writeStepFigures writes a table with a row for each step of a procedure. A row counts the cases now in the step, and
+// gives the step's measured durations, time budget and overrun (time beyond the budget).
 func (p *Printer) writeStepFigures(steps []report.MapStep) {
 	rows := Table{{
 		p.Tr("STEP"), p.Tr("map::HERE"), p.Tr("OVERDUE"), p.Tr("STEP LATE"),
@@ -50,21 +52,21 @@ func (p *Printer) writeStepFigures(steps []report.MapStep) {
 	p.Table("", 1, rows...)
 }
 
-// writeTransitionCounts writes how often cases went from one state to another.
+// writeTransitionCounts writes a table of how often cases went from one state of a procedure to another.
 func (p *Printer) writeTransitionCounts(doc *report.ProcedureMap) {
 	label := func(name string) string {
 		state := doc.Machine.State(name)
-		if state == nil { // only an older version has it
+		if state == nil { // only another version of the procedure has this state
 			return name
 		}
-		number := doc.Step(name).Number // an ending has none
+		number := doc.Step(name).Number // "" for a final state
 		return strings.TrimSpace(number + " " + truncate(state.Title.In(p.Lang), 36))
 	}
 
 	rows := Table{{p.Tr("move::FROM"), p.Tr("move::TO"), p.Tr("COUNT")}}
 	for _, transition := range doc.Transitions {
 		from := p.Tr("move::received")
-		if transition.From != nil { // an opening comes from no state
+		if transition.From != nil { // nil for the opening of a case
 			from = label(*transition.From)
 		}
 
@@ -77,7 +79,7 @@ func (p *Printer) writeTransitionCounts(doc *report.ProcedureMap) {
 	p.Table("", 2, rows...)
 }
 
-// stepTime formats some seconds of working time, or returns a dash for a time that does not exist.
+// stepTime formats seconds of working time for a table cell, such as "7 h 15 min". It returns "-" if seconds is nil.
 func (p *Printer) stepTime(seconds *int64) string {
 	if seconds == nil {
 		return "-"

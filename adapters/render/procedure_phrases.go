@@ -10,8 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// procedurePhrases describes the parts of a procedure in one language. A [ProcedureDiff] and the
-// printed text of a procedure both use it, so that they name things in the same way.
+// procedurePhrases turns the parts of a procedure, such as roles and transitions, into phrases in one language. It
+// holds the titles of those parts. The description of a procedure and the comparison of two versions ([ProcedureDiff])
+// both use it, so that their wording agrees.
 type procedurePhrases struct {
 	lang        i18n.Lang
 	roles       []view.Named
@@ -19,11 +20,11 @@ type procedurePhrases struct {
 	states      []view.Named
 	transitions []view.Named
 	timers      []view.Named
-	useTitles   bool // refer to states by title, where their names are not shown
+	useTitles   bool // whether to refer to a target state by its title instead of its name
 }
 
-// newProcedurePhrases collects the titles of the procedures. If several of them declare the same name, the title in the
-// first is used.
+// newProcedurePhrases collects the display titles of the roles, documents, fields, timers, states and transitions in
+// the given procedures. If several procedures declare the same name, the title from the first procedure is used.
 func newProcedurePhrases(lang i18n.Lang, procedures ...view.Procedure) *procedurePhrases {
 	w := &procedurePhrases{lang: lang}
 	for _, proc := range procedures {
@@ -51,12 +52,17 @@ func newProcedurePhrases(lang i18n.Lang, procedures ...view.Procedure) *procedur
 // role returns the title of a role or of a built-in actor such as "applicant".
 func (w *procedurePhrases) role(role string) string { return w.title(w.roles, role) }
 
-// office returns the title of the role or field that an at names.
+// office returns the title for the value of an "at" key in a procedure file. That key says which office gets some work,
+// by naming either a role or a data field.
 func (w *procedurePhrases) office(at string) string {
 	return w.title(slices.Concat(w.roles, w.inputs), at)
 }
 
-// stepOwner returns the title of a role in another office. One that no procedure declares has that of its rank.
+// stepOwner returns the title of the role that does a step at another office. It uses the title that the procedure
+// declares for the role.
+//
+// A role such as "head@tax" consists of a standard rank and an office, and need not be declared. It then gets the
+// rank's title, such as "Head of the division".
 func (w *procedurePhrases) stepOwner(role string) string {
 	titles := slices.Clone(w.roles)
 	rank, _ := procedure.SplitRole(role)
@@ -66,18 +72,20 @@ func (w *procedurePhrases) stepOwner(role string) string {
 	return w.title(titles, role)
 }
 
-// event returns the title of a move, in quotation marks.
+// event returns the title of the transition with the given event name, in quotation marks.
 func (w *procedurePhrases) event(name string) string {
 	return "«" + w.title(w.transitions, name) + "»"
 }
 
-// need returns the title of an element of [view.Move.Needs], and says if the input is optional.
+// need returns the title of an input that a transition asks for; see [view.Transition.Needs]. A name that ends in "?"
+// is optional, and its title is followed by "(if any)".
 func (w *procedurePhrases) need(need string) string {
 	name, optional := strings.CutSuffix(need, "?")
 	return w.title(w.inputs, name) + textIf(optional, w.tr(" (if any)"))
 }
 
-// issued returns the title of an element of [view.Move.Issues]. A declared document is written as in a need.
+// issued returns the title of a document that a transition issues; see [view.Transition.Issues]. The name refers either
+// to a document that the procedure declares, or to a standard document such as "receipt".
 func (w *procedurePhrases) issued(name string) string {
 	if procedure.IssuedDocument(name).IsAttachment() {
 		return w.need(name)
@@ -85,7 +93,8 @@ func (w *procedurePhrases) issued(name string) string {
 	return w.keyword(name)
 }
 
-// nationalStatus returns the number and title of a state's national status, or "" if it has none.
+// nationalStatus returns the number and title of the status that the national public service portal shows for cases in
+// a state. It returns "" if the state has no such status.
 func (w *procedurePhrases) nationalStatus(s view.State) string {
 	if s.NationalStatus == 0 {
 		return ""
@@ -93,7 +102,8 @@ func (w *procedurePhrases) nationalStatus(s view.State) string {
 	return fmt.Sprintf("%d %s", s.NationalStatus, procedure.NationalStatus(s.NationalStatus).Text().In(w.lang))
 }
 
-// limits describes each limit of an allowance, in the words of [procedure.Allowance.Text].
+// limits describes a time budget in words, with one phrase for each of its limits. A budget can have several limits
+// that apply under different conditions. The phrase for the default limit then starts with "otherwise:".
 func (w *procedurePhrases) limits(budget procedure.Budget) []string {
 	if len(budget.Limits) <= 1 {
 		return []string{budget.Text().In(w.lang)}
@@ -108,7 +118,8 @@ func (w *procedurePhrases) limits(budget procedure.Budget) []string {
 	})
 }
 
-// extensions describes each extension of a time limit that a move can grant, in sorted order.
+// extensions returns a sorted list of the timer extensions that a transition can grant. Each phrase gives the timer's
+// title and the maximum extension.
 func (w *procedurePhrases) extensions(m view.Transition) []string {
 	var list []string
 	for _, e := range m.Extensions {
@@ -118,7 +129,8 @@ func (w *procedurePhrases) extensions(m view.Transition) []string {
 	return list
 }
 
-// target describes where a branch leads, or why it is refused. The phrase starts with a space.
+// target describes where one branch (possible result) of a transition leads, as in " → review". If the branch refuses
+// the command, the phrase gives the reason instead. The phrase always starts with a space.
 func (w *procedurePhrases) target(b view.Branch) string {
 	back := textIf(b.SendsBack, w.tr(" [return]"))
 	switch {
@@ -132,7 +144,9 @@ func (w *procedurePhrases) target(b view.Branch) string {
 	return " → " + b.To + back
 }
 
-// branch describes the condition of a branch, its target, and what it needs and issues.
+// branch describes one branch of a transition that has several possible results. The phrase gives the branch's
+// condition ("if ..." or "otherwise"), the state that it leads to, the inputs that it needs and the documents that it
+// issues.
 func (w *procedurePhrases) branch(b view.Branch) string {
 	when := w.tr("otherwise")
 	if b.When != "" {
@@ -151,7 +165,9 @@ func (w *procedurePhrases) branch(b view.Branch) string {
 	return line
 }
 
-// title returns the title of name among names, falling back to the keywords.
+// title looks up a name in the given list, and returns its display title. A name that is not listed may be a built-in
+// word of the procedure language, such as "supplement_request", and then gets that word's standard title. Any other
+// name is returned unchanged.
 func (w *procedurePhrases) title(names []view.Named, name string) string {
 	for _, n := range names {
 		if n.Name == name {

@@ -5,7 +5,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// reassignmentText lists the cases that move, and then those that stay with the reasons.
+// reassignmentText formats the result of giving one officer's open cases to another officer. It lists the reassigned
+// cases, followed by the cases that could not be reassigned and the reasons.
 func reassignmentText(r view.Reassignment, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.Line("%s", r.Headline(lang))

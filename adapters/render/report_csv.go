@@ -12,20 +12,22 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// reportColumns is the CSV header. The first column gives the kind of each row.
+// reportColumns is the header row that [ReportCSV] writes. The first column says which kind of record each row holds.
 var reportColumns = []string{
 	"record", "district", "unit", "officer", "procedure", "case", "indicator", "severity",
 	"title", "from", "to", "working_seconds", "entries", "part", "whole", "value",
 	"number", "answer", "as_of",
 }
 
-// ReportCSV writes a report for other programs to read: one row for each finding, each value of a reading
-// and each time account. The first column gives the kind of the row. The headings are the same in every
-// language, times are RFC 3339, and durations are seconds of working time. ReportCSV fails only if writing
-// to out fails.
+// ReportCSV writes a report as CSV, for other programs to read. The first column says which kind of record each row
+// holds. There is a row for each finding (suspected problem), for each value of a statistic, and for each case's time
+// breakdown if the query asked for breakdowns.
+//
+// The column headings are the same in every language. Times are in RFC 3339 format, and durations are seconds of
+// working time. ReportCSV fails only if writing to out fails.
 func ReportCSV(out io.Writer, r report.Report) error {
 	w := NewCSV(out)
-	_ = w.Write(reportColumns...) // Flush reports failures at the end
+	_ = w.Write(reportColumns...) // Flush reports any write error at the end
 
 	asOf := csvTime(r.AsOf.At)
 	for i := range r.Districts {
@@ -42,7 +44,9 @@ func ReportCSV(out io.Writer, r report.Report) error {
 	return w.Flush()
 }
 
-// reportCSVRow holds the cells that differ between the rows of a district. Each kind of row leaves some of them empty.
+// reportCSVRow is one row of the output of [ReportCSV]. It lacks the columns "district" and "as_of", which are the same
+// in all of a district's rows. The record field gives the kind of row, such as "finding". Each kind leaves some of the
+// other fields empty.
 type reportCSVRow struct {
 	record, unit, officer, procedure, caseID string
 	indicator, severity, title, from, to     string
@@ -50,7 +54,7 @@ type reportCSVRow struct {
 	part, whole, value, number, answer       string
 }
 
-// cells returns the row in the order of reportColumns.
+// cells returns the row's values in the order of reportColumns, including the given district and as_of columns.
 func (r *reportCSVRow) cells(district, asOf string) []string {
 	return []string{
 		r.record, district, r.unit, r.officer, r.procedure, r.caseID, r.indicator, r.severity,
@@ -59,7 +63,9 @@ func (r *reportCSVRow) cells(district, asOf string) []string {
 	}
 }
 
-// findingCSVRows returns a row for each finding in a case, and then for each finding about an office.
+// findingCSVRows returns the CSV rows for a district's findings, which are suspected problems such as buck-passing.
+// Findings about a single case come first, with the record type "finding". Findings about a pattern across many cases
+// follow, with the record type "office".
 func findingCSVRows(district *report.DistrictReport) (rows []reportCSVRow) {
 	for _, f := range district.Findings {
 		row := reportCSVRow{
@@ -76,14 +82,14 @@ func findingCSVRows(district *report.DistrictReport) (rows []reportCSVRow) {
 			number:         f.CaseNumber,
 			answer:         answerCell(&f),
 		}
-		// A row has room for one party. Those who answer for the finding come first. A finding about the act of an
-		// outsider may have none.
+		// A row has room for only one party, so use the first: responsible parties are listed first. A finding about an
+		// outsider's action may have no party.
 		if len(f.Parties) > 0 {
 			row.unit = f.Parties[0].Unit
 			row.officer = f.Parties[0].Officer
 		}
-		// A delay with several parties is the sum of their shares in one unit, so a total by officer must not give all
-		// its hours to the first.
+		// If several officers of one unit shared a delay, the hours are their sum. Leave out the officer, so that a
+		// total by officer does not charge all the hours to the first of them.
 		if f.Family == finding.Delay && len(f.Parties) > 1 {
 			row.officer = ""
 		}
@@ -105,7 +111,8 @@ func findingCSVRows(district *report.DistrictReport) (rows []reportCSVRow) {
 	return rows
 }
 
-// readingCSVRows returns a row for each value of each reading. The unit and the procedure are those of the query.
+// readingCSVRows returns the CSV rows for a district's statistics (readings), such as the on-time rate. Each value of a
+// statistic gets one row. The unit and procedure columns repeat the query's filters.
 func readingCSVRows(district *report.DistrictReport, query report.ReportQuery) (rows []reportCSVRow) {
 	for _, reading := range district.Readings {
 		for _, v := range reading.Values {
@@ -119,7 +126,7 @@ func readingCSVRows(district *report.DistrictReport, query report.ReportQuery) (
 				part:      fmt.Sprint(v.Part),
 				whole:     fmt.Sprint(v.Whole),
 			}
-			if v.Value != nil { // with no data the cell stays empty, because a 0 would pass for a result
+			if v.Value != nil { // without data, leave the cell empty, because 0 would look like a result
 				row.value = csvNumber(*v.Value)
 			}
 			rows = append(rows, row)
@@ -128,6 +135,9 @@ func readingCSVRows(district *report.DistrictReport, query report.ReportQuery) (
 	return rows
 }
 
+// breakdownCSVRows returns the CSV rows that show how much time one officer or unit, called the owner, spent on each of
+// its cases. There is one row per case. The column "part" holds the owner's working time in seconds, and the column
+// "whole" holds everybody's working time on the case.
 func breakdownCSVRows(district *report.DistrictReport, owner string) (rows []reportCSVRow) {
 	for _, breakdown := range district.Breakdowns {
 		rows = append(rows, reportCSVRow{
@@ -149,7 +159,8 @@ func csvTime(t time.Time) string { return t.Format(time.RFC3339) }
 
 func csvNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
 
-// answerCell joins the answers to a finding into one cell.
+// answerCell returns a CSV cell with the explanations that people gave for a finding (a suspected problem). Each
+// explanation starts on a new line, in the form "author: text".
 func answerCell(f *report.CaseFinding) string {
 	return joinMapped(f.Answers, "\n", func(e view.Entry) string { return e.By + ": " + e.ReasonText })
 }

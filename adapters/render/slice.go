@@ -48,7 +48,8 @@ func joinMapped[T any](s []T, sep string, f func(T) string) string {
 // firstN returns at most the first n elements.
 func firstN[T any](s []T, n int) []T { return s[:min(len(s), n)] }
 
-// inParentheses returns " (a; b)" for the items a and b, and "" for none.
+// inParentheses joins items with sep and returns them in parentheses after a space, as in " (a; b)". It returns "" if
+// there are no items.
 func inParentheses(items []string, sep string) string {
 	return textIf(len(items) > 0, " ("+strings.Join(items, sep)+")")
 }

@@ -15,7 +15,7 @@ type Table [][]string
 // Row appends a row.
 func (t *Table) Row(cells ...string) { *t = append(*t, cells) }
 
-// truncate shortens s to n columns, ending with an ellipsis.
+// truncate shortens s to at most n terminal columns. If it removes any text, the result ends with an ellipsis.
 func truncate(s string, n int) string {
 	if text.StringWidth(s) <= n {
 		return s
@@ -23,9 +23,10 @@ func truncate(s string, n int) string {
 	return strings.TrimRight(text.Trim(s, n-1), " ,;") + "…"
 }
 
-// Table writes rows in aligned columns without borders, and starts each line with indent. The first left
-// columns are aligned left; the others hold numbers and are aligned right. Cells pass through
-// [i18n.Sanitise], so they may contain user input. Table writes nothing if there are no rows.
+// Table writes rows in aligned columns without borders, and starts each line with indent. The left parameter is the
+// number of leading columns that are left-aligned; the remaining columns are right-aligned, for numbers.
+//
+// Cells pass through [i18n.Sanitise], so they may contain user input. Table writes nothing if there are no rows.
 func (p *Printer) Table(indent string, left int, rows ...[]string) {
 	w := table.NewWriter()
 	w.SetStyle(table.Style{Box: table.BoxStyle{PaddingRight: "  "}, Options: table.OptionsNoBordersAndSeparators})
@@ -47,7 +48,7 @@ func (p *Printer) Table(indent string, left int, rows ...[]string) {
 	}
 	w.SetColumnConfigs(numberColumns)
 
-	// Render leaves the last line without a newline. Trimming also keeps an empty line from consisting of the indent.
+	// Trim and end each line here, because Render omits the last newline and an empty line must not keep the indent.
 	for line := range strings.Lines(w.Render()) {
 		p.WriteString(strings.TrimRight(indent+line, " \n") + "\n")
 	}

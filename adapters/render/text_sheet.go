@@ -11,54 +11,57 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// TextSheet is a sheet of a workbook, which a person corrects in a spreadsheet program. Every cell has the format
-// of text, also in rows that the person adds, so that "01" or "0,5" does not become a number, nor "=1" a formula.
+// TextSheet is an Excel worksheet that a person can edit in a spreadsheet program. Every cell is formatted as text,
+// even in rows that the person adds. This keeps "01" or "0,5" from becoming a number, and "=1" from becoming a formula.
 type TextSheet struct {
 	// Name is shown on the tab of the sheet. Excel allows 31 characters.
 	Name string
-	// Columns gives the heading, which stays in view.
+	// Columns describes the columns. Their titles form the header row, which stays in view when scrolling.
 	Columns []TextColumn
-	// Rows follow the heading. None may have more cells than there are columns.
+	// Rows are the rows below the header. A row must not have more cells than there are columns.
 	Rows []TextRow
 }
 
 // TextColumn is a column of a [TextSheet].
 type TextColumn struct {
-	// Title is the column's cell in the heading.
+	// Title is the column's text in the header row.
 	Title string
 	// Width is in characters.
 	Width int
-	// IsHidden keeps the column out of sight. A spreadsheet program still saves it.
+	// IsHidden hides the column. A spreadsheet program still saves its contents.
 	IsHidden bool
-	// StopsSpans keeps the empty cells of the column from being merged, so that they can be filled in.
+	// StopsSpans keeps the column's empty cells from being merged with a long text to their left, so that they can
+	// still be filled in. See [TextRow.SpansFrom].
 	StopsSpans bool
-	// Choices are offered in each cell below the heading. They must not contain a comma or a quote.
+	// Choices are offered in a drop-down list in every cell below the header. They must not contain a comma or a quote.
 	Choices []string
-	// IsClosed makes the spreadsheet program refuse a text that is not among the choices.
+	// IsClosed makes the spreadsheet program reject any text that is not in the drop-down list.
 	IsClosed bool
-	// RowChoices are offered in the rows that have HasChoices. A column has either these or Choices.
+	// RowChoices is like Choices, but is offered only in rows that have HasChoices set. It is ignored if Choices is
+	// set.
 	RowChoices []string
 }
 
 // TextRow is a row of a [TextSheet].
 type TextRow struct {
-	// Cells has the texts, by column.
+	// Cells holds the row's texts, in column order.
 	Cells []string
 	// IsBold sets the row in bold type.
 	IsBold bool
-	// Tint is the row's background.
+	// Tint is the row's background colour.
 	Tint Tint
-	// HasChoices offers the RowChoices of each column.
+	// HasChoices gives the row's cells the drop-down lists in [TextColumn.RowChoices].
 	HasChoices bool
-	// SpansFrom, unless it is 0, is the first column in which a long text is merged with the empty cells after it. In
-	// a narrow column, a sentence would otherwise make the row taller than the screen.
+	// SpansFrom lets a long text be merged with the empty cells to its right. Without merging, a sentence in a narrow
+	// column could make the row taller than the screen. SpansFrom is the index of the first column whose text may be
+	// merged. The value 0 turns merging off.
 	SpansFrom int
 }
 
-// Tint is the background of a [TextRow].
+// Tint is the background colour of a [TextRow].
 type Tint int
 
-// The backgrounds of rows.
+// The background colours that a [TextRow] can have.
 const (
 	TintNone Tint = iota
 	TintGrey
@@ -66,14 +69,14 @@ const (
 	TintYellow
 )
 
-// tintColours has the colour of each Tint but TintNone.
+// tintColours holds the RGB colour of each Tint except TintNone.
 var tintColours = map[Tint]string{TintGrey: "F1F3F6", TintBlue: "DFE8FA", TintYellow: "FFEFB8"}
 
-// lastSheetRow is the last row that a sheet can have, counted from 0.
+// lastSheetRow is the index of the last row that an Excel sheet can have, counting from 0.
 const lastSheetRow = excelize.TotalRows - 1
 
-// Write writes an .xlsx file with the sheet and any that follow it. It fails if writing fails, or if Excel does not
-// allow the name or the size of a sheet.
+// Write writes an .xlsx file that contains s, followed by any further sheets. It returns an error if writing fails, or
+// if Excel does not allow a sheet's name or size.
 func (s *TextSheet) Write(out io.Writer, following ...*TextSheet) error {
 	return writeWorkbook(out, func(book *excelize.File) error {
 		for i, sheet := range append([]*TextSheet{s}, following...) {
@@ -85,20 +88,21 @@ func (s *TextSheet) Write(out io.Writer, following ...*TextSheet) error {
 	})
 }
 
-// addTo adds the sheet to a workbook, at an index.
+// addTo writes the sheet, with its header and rows, into an Excel workbook. The index parameter is the sheet's
+// position, counting from 0. Sheets must be added in order.
 func (s *TextSheet) addTo(book *excelize.File, index int) error {
 	stream, err := startSheet(book, index, s.Name)
 	if err != nil {
 		return err
 	}
 
-	// Excel would put a warning on each number that is stored as text.
+	// Suppress the warning that Excel would show on every number that is stored as text.
 	allCells := "A1:" + cellAddress(len(s.Columns)-1, lastSheetRow)
 	if err := book.AddIgnoredErrors(s.Name, allCells, excelize.IgnoredErrorsNumberStoredAsText); err != nil {
 		return err
 	}
 
-	// A stream puts each column before those that it has, so going backwards stores them in order.
+	// Go backwards so that the columns are stored in order, because the stream puts each new column before the others.
 	for j, column := range slices.Backward(s.Columns) {
 		if err := column.format(book, stream, j+1); err != nil {
 			return err
@@ -118,8 +122,8 @@ func (s *TextSheet) addTo(book *excelize.File, index int) error {
 	return stream.Flush()
 }
 
-// format sets the width and visibility of the column, and the style of the cells that a person adds. Its number counts
-// from 1.
+// format sets the column's width and visibility in an Excel sheet. It also makes text the column's default format,
+// which applies to cells that a person adds later. The number parameter is the column's position, counting from 1.
 func (c TextColumn) format(book *excelize.File, stream *excelize.StreamWriter, number int) error {
 	plain, err := book.NewStyle(TextRow{}.style())
 	if err != nil {
@@ -132,7 +136,8 @@ func (c TextColumn) format(book *excelize.File, stream *excelize.StreamWriter, n
 	)
 }
 
-// style returns the style of the row's cells.
+// style returns the Excel style for the row's cells: wrapped text with thin borders, and the row's boldness and
+// background colour.
 func (r TextRow) style() *excelize.Style {
 	style := &excelize.Style{
 		NumFmt:    textFormat,
@@ -144,16 +149,18 @@ func (r TextRow) style() *excelize.Style {
 	if colour, ok := tintColours[r.Tint]; ok {
 		style.Fill = excelize.Fill{Type: "pattern", Pattern: solidFill, Color: []string{colour}}
 	}
-	// A background hides the grid, so the cells have borders.
+	// Draw borders, because a background colour hides the spreadsheet's grid lines.
 	for _, side := range []string{"left", "right", "top", "bottom"} {
 		style.Border = append(style.Border, excelize.Border{Type: side, Style: thinLine, Color: "D0D5DD"})
 	}
 	return style
 }
 
-// writeRow writes the row with an index, and merges its long texts with the empty cells after them.
+// writeRow writes one row of an Excel sheet, and makes it tall enough for its wrapped text. The index parameter is the
+// row's position, where 0 is the header. A long text may be merged with the empty cells to its right; see
+// [TextRow.SpansFrom].
 func (s *TextSheet) writeRow(book *excelize.File, stream *excelize.StreamWriter, index int, row TextRow) error {
-	style, err := book.NewStyle(row.style()) // equal styles share an id
+	style, err := book.NewStyle(row.style()) // excelize reuses the ID of an equal style
 	if err != nil {
 		return err
 	}
@@ -173,8 +180,8 @@ func (s *TextSheet) writeRow(book *excelize.File, stream *excelize.StreamWriter,
 		}
 	}
 
-	// Not every spreadsheet program fits the rows to their text on opening. A row that is given a height no longer
-	// grows as a person types, so a row of one line gets none.
+	// Set the height, because not every spreadsheet program fits rows to their text when it opens a file. Do not set it
+	// for a single line, because a row with a fixed height no longer grows as a person types.
 	var options excelize.RowOpts
 	if lines > 1 {
 		const pointsPerLine = 13
@@ -182,7 +189,7 @@ func (s *TextSheet) writeRow(book *excelize.File, stream *excelize.StreamWriter,
 	}
 
 	cells := mapSlice(texts, func(text string) any {
-		if text == "" { // it is written all the same, to give it the row's background
+		if text == "" { // write an empty cell too, to give it the row's background
 			return excelize.Cell{StyleID: style}
 		}
 		return excelize.Cell{StyleID: style, Value: text}
@@ -190,8 +197,12 @@ func (s *TextSheet) writeRow(book *excelize.File, stream *excelize.StreamWriter,
 	return stream.SetRow(cellAddress(0, index), cells, options)
 }
 
-// span returns the last column that the text in a column covers, and the width that it has then. It takes no more
-// empty cells than it needs for one line.
+// span decides how far a long text in a spreadsheet row extends into the empty cells to its right. The text is
+// cells[column], and it takes no more cells than it needs to fit on one line. The results are the index of the last
+// column covered, and the combined width in characters.
+//
+// The spansFrom parameter is the index of the first column whose text may extend. The value 0 means that no text may
+// extend.
 func (s *TextSheet) span(cells []string, column, spansFrom int) (last, width int) {
 	last = column
 	width = s.Columns[column].Width
@@ -207,13 +218,15 @@ func (s *TextSheet) span(cells []string, column, spansFrom int) (last, width int
 	return last, width
 }
 
-// wrappedLines estimates how many lines a text takes in a width. It adds a tenth for capitals, bold type and the
-// breaks between words.
+// wrappedLines estimates how many lines a text needs in a spreadsheet cell that is width characters wide. It adds a
+// tenth to the text's length to allow for capitals, bold type and word breaks.
 func wrappedLines(text string, width int) int {
 	return 1 + utf8.RuneCountInString(text)*11/10/max(width, 1)
 }
 
-// offerChoices adds the drop-down list of the column with an index, if it has one.
+// offerChoices adds a drop-down list to one column of an Excel sheet, selected by its index. If the column has Choices,
+// every row below the header offers them. If it has only RowChoices, just the rows with HasChoices set offer those. A
+// column with neither gets no list.
 func (s *TextSheet) offerChoices(book *excelize.File, index int) error {
 	column := s.Columns[index]
 	choices := column.Choices
@@ -239,8 +252,9 @@ func (s *TextSheet) offerChoices(book *excelize.File, index int) error {
 	return book.AddDataValidation(s.Name, &list)
 }
 
-// usableChoices leaves out the choices that do not fit in Excel's limit on a list, and those that begin with "=", which
-// could make excelize write the list as a formula.
+// usableChoices returns the choices that can go into an Excel drop-down list. It drops choices that would exceed
+// Excel's limit on the list's total length. It also drops choices that begin with "=", which could make excelize write
+// the list as a formula.
 func usableChoices(choices []string) (usable []string) {
 	room := excelize.MaxFieldLength
 	for _, choice := range choices {

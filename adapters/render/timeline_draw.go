@@ -10,31 +10,35 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// TimelineSize is the layout of a drawing. A phone has its own layout, so that the text stays readable.
+// TimelineSize selects the layout of a chart that [Timeline] draws. Use [WideTimeline] or [PhoneTimeline]. Phones have
+// their own layout so that the text stays readable.
 type TimelineSize struct {
 	width, maxLanes int
-	barRadius       int  // half the thickness of a bar
-	isUpright       bool // time runs downwards
+	barRadius       int  // half the thickness of a bar, in pixels
+	isUpright       bool // whether time runs downwards instead of to the right
 }
 
-// The layouts for [Timeline].
+// The layouts for [Timeline]: one for wide screens and one for phones.
 var (
 	WideTimeline  = TimelineSize{width: 1240, maxLanes: 8, barRadius: 12}                // time runs to the right
 	PhoneTimeline = TimelineSize{width: 340, maxLanes: 4, barRadius: 9, isUpright: true} // time runs downwards
 )
 
-// The room around the lanes, in pixels.
+// The dimensions, in pixels, of the swimlanes in a case's timeline chart and of the margins around them.
 const (
-	maxNameWidth = 230 // left of a wide drawing
-	totalsWidth  = 160 // right of it
-	datesHeight  = 30  // above it
+	maxNameWidth = 230 // wide layout: the lanes' names, on the left
+	totalsWidth  = 160 // wide layout: the lanes' total times, on the right
+	datesHeight  = 30  // wide layout: the dates, along the top
 	laneHeight   = 52
-	datesWidth   = 48 // left of an upright drawing
+	datesWidth   = 48 // phone layout: the dates, on the left
 )
 
-// Timeline draws the picture of a case as an svg element, or returns "" if it has no segment. All text is escaped, so
-// the result can go into an HTML page, which must also include [TimelineStyle]. No label overlaps another: one that
-// finds no room is left out. The tooltips and [TimelineFacts] still describe the bars.
+// Timeline draws a swimlane chart of where a case spent its time, and returns it as an svg element. It returns "" if
+// the timeline has no segments. All text is escaped, so the result can go into an HTML page, which must also include
+// [TimelineStyle].
+//
+// Labels never overlap: a label is left out if there is no room for it. The tooltips and [TimelineFacts] still describe
+// every bar.
 func Timeline(timeline *view.Timeline, cal *calendar.Calendar, size TimelineSize, lang i18n.Lang) string {
 	if len(timeline.Segments) == 0 {
 		return ""
@@ -48,7 +52,7 @@ func Timeline(timeline *view.Timeline, cal *calendar.Calendar, size TimelineSize
 		d.layOutRows()
 	}
 
-	// The order matters: a later shape covers an earlier one, and an earlier label gets the room.
+	// The order matters: later shapes cover earlier shapes, and earlier labels get the first choice of position.
 	d.drawBackground()
 	d.drawHandovers()
 	d.drawRequests()
@@ -61,37 +65,43 @@ func Timeline(timeline *view.Timeline, cal *calendar.Calendar, size TimelineSize
 	return d.svg(class, timeline.Heading)
 }
 
-// drawing holds the state of one call of [Timeline]. Positions are given along the time axis and across the lanes, so
-// that the same code draws both layouts.
+// drawing holds the working state of [Timeline] while it draws the swimlane chart of a case. Positions are expressed as
+// "along" the time axis and "across" the lanes, instead of x and y. The same code can thus draw time running to the
+// right or downwards.
 type drawing struct {
 	TimelineSize
 	narrator
 	canvas
 	axis   *timeAxis
-	lanes  []view.TimelineLane // those that are shown
-	shown  []int               // the index in lanes for each of Timeline.Lanes
-	bands  []span              // the room of each lane that is shown
-	across span                // of all lanes
+	lanes  []view.TimelineLane // the lanes that are drawn, after merging
+	shown  []int               // maps an index in Timeline.Lanes to an index in lanes
+	bands  []span              // the extent of each element of lanes, across the chart
+	across span                // the extent of all lanes together
 	bars   []bar
 	beside []laneText
 }
 
-// bar is a segment or a request with its place.
+// bar is a bar in a case's timeline chart, with its position along the time axis and across the lanes. It shows either
+// a period that the case spent in one step, or a request to another office.
 type bar struct {
 	view.TimelineSegment
 	along, across span
-	overFrom      int // where the excess begins; along.end if there is none
+	overFrom      int // where the time budget was exceeded; along.end if it was not
 	isRequest     bool
 }
 
-// chooseLanes merges the least important lanes if there are too many. The picture is there to show who has the case,
-// who lost the time and who passed it back and forth, so their lanes are the last to be merged, in that order.
+// chooseLanes decides which swimlanes a case's timeline chart shows. If there are more than d.maxLanes, the least
+// important lanes are merged into one lane called "Others". It stores the lanes to draw in d.lanes, and the new index
+// of each original lane in d.shown.
+//
+// The most important lane belongs to whoever has the case now. Next come those who exceeded their time budget, and then
+// those who passed the case back and forth.
 func (d *drawing) chooseLanes() {
 	all := d.t.Lanes
 	lastAssignee := d.t.Segments[len(d.t.Segments)-1].Lane
 	rank := func(lane int) int {
 		switch {
-		case lane == lastAssignee && !d.t.Now.IsZero(): // Now is zero once the case is settled, and no office owes work
+		case lane == lastAssignee && !d.t.Now.IsZero(): // Now is zero once no office owes any more work
 			return 0
 		case all[lane].Overrun > 0:
 			return 1
@@ -109,7 +119,7 @@ func (d *drawing) chooseLanes() {
 		slices.SortStableFunc(kept, func(i, j int) int {
 			return cmp.Or(rank(i)-rank(j), cmp.Compare(all[j].Overrun, all[i].Overrun), cmp.Compare(all[j].Used, all[i].Used))
 		})
-		kept = kept[:d.maxLanes-1] // the last lane is for the others
+		kept = kept[:d.maxLanes-1] // reserve the last lane for "Others"
 	}
 
 	others := view.TimelineLane{Title: d.tr("Others (%d)", len(all)-len(kept))}
@@ -119,7 +129,7 @@ func (d *drawing) chooseLanes() {
 			d.lanes = append(d.lanes, lane)
 			continue
 		}
-		d.shown = append(d.shown, len(kept)) // the index that others gets below
+		d.shown = append(d.shown, len(kept)) // the index that the "Others" lane gets below
 		others.Used += lane.Used
 		others.Overrun += lane.Overrun
 	}
@@ -128,7 +138,8 @@ func (d *drawing) chooseLanes() {
 	}
 }
 
-// isInLoop reports whether one of Timeline.Lanes has a segment in a loop.
+// isInLoop reports whether a swimlane's unit or officer had the case while it was being passed back and forth. The lane
+// parameter is an index into d.t.Lanes.
 func (d *drawing) isInLoop(lane int) bool {
 	isInLane := func(s view.TimelineSegment) bool { return s.Lane == lane }
 	return slices.ContainsFunc(d.t.Loops, func(loop view.TimelineLoop) bool {
@@ -136,9 +147,13 @@ func (d *drawing) isInLoop(lane int) bool {
 	})
 }
 
-// centre returns the middle line of one of Timeline.Lanes.
+// centre returns the position of a swimlane's centre line, across the chart. The lane parameter is an index into
+// d.t.Lanes.
 func (d *drawing) centre(lane int) int { return d.bands[d.shown[lane]].middle() }
 
+// box returns a rectangle in a case's timeline chart, given its pixel ranges along the time axis and across the
+// swimlanes. Time runs to the right in the wide layout and downwards in the phone layout, so either range can be the
+// horizontal one.
 func (d *drawing) box(along, across span) box {
 	if d.isUpright {
 		return box{across, along}
@@ -146,12 +161,15 @@ func (d *drawing) box(along, across span) box {
 	return box{along, across}
 }
 
+// point converts a position along the time axis and across the lanes into "x y", for use in an SVG path.
 func (d *drawing) point(along, across int) string {
 	b := d.box(around(along, 0), around(across, 0))
 	return fmt.Sprintf("%d %d", b.x.start, b.y.start)
 }
 
-// drawBackground draws what lies under the bars: the tints, the grid and the frames of loops.
+// drawBackground draws what lies under the bars of a case's timeline chart. It shades compressed periods and the time
+// past the due date. It also draws the grid, and a frame around each period in which the case was passed back and
+// forth.
 func (d *drawing) drawBackground() {
 	for _, s := range d.axis.stretches {
 		if s.isFolded() {
@@ -159,9 +177,9 @@ func (d *drawing) drawBackground() {
 		}
 	}
 
-	// Tint the time for which the applicant waited past the due date: until the case was settled or, without such a
-	// time, to the end of the axis. A timer stays overdue if a change leaves it without a due date, as when it is
-	// extended beyond the end of the calendar. Due is then zero, so there is no place at which the tint could begin.
+	// Shade from the due date until the applicant's result was ready, or to the end of the axis if it is not ready. An
+	// overdue case can lack a due date, as when its timer was extended beyond the end of the calendar. Shade nothing
+	// then.
 	if d.t.IsOverdue && !d.t.Due.IsZero() {
 		end := d.axis.end
 		if !d.t.Result.IsZero() {
@@ -179,7 +197,8 @@ func (d *drawing) drawBackground() {
 	}
 }
 
-// frame returns the box around the handovers of a loop.
+// frame returns the rectangle that highlights a loop in a case's timeline chart. A loop is a period in which the case
+// was passed back and forth. The rectangle encloses the points at which the case changed hands.
 func (d *drawing) frame(loop view.TimelineLoop) box {
 	var centres []int
 	for _, s := range d.t.Segments[max(0, loop.First-1) : loop.Last+1] {
@@ -193,7 +212,9 @@ func (d *drawing) frame(loop view.TimelineLoop) box {
 	return d.box(along.grow(9), span{slices.Min(centres), slices.Max(centres)}.grow(2*d.barRadius+1))
 }
 
-// drawHandovers draws an arrow where the case was sent back, and a line where it otherwise changed lanes without a gap.
+// drawHandovers joins consecutive bars in a case's timeline chart, to show the case changing hands. It draws an arrow
+// where the case was sent back. It draws a plain line where the case passed straight on to another swimlane, with no
+// gap in time.
 func (d *drawing) drawHandovers() {
 	for i := 1; i < len(d.t.Segments); i++ {
 		before, s := d.t.Segments[i-1], d.t.Segments[i]
@@ -208,7 +229,11 @@ func (d *drawing) drawHandovers() {
 	}
 }
 
-// drawArrow draws a return at a position on the axis, from the centre of one lane to the edge of the bar in another.
+// drawArrow draws an arrow between two swimlanes of a case's timeline chart, to show that the case was sent back. The
+// tip touches the edge of the receiver's bar.
+//
+// All parameters are pixel positions. The first is on the time axis. The other two are the centre lines of the sender's
+// lane and of the receiver's lane.
 func (d *drawing) drawArrow(at, from, to int) {
 	if from == to { // within one lane, the arrow starts beside the bar
 		from += 2*d.barRadius + 1
@@ -223,20 +248,22 @@ func (d *drawing) drawArrow(at, from, to int) {
 	d.obstacles = append(d.obstacles, d.box(around(at, 5), between(tip, base)))
 }
 
-// drawCrossing draws a line across lanes, which labels avoid.
+// drawCrossing draws a line across the swimlanes, at one position on the time axis. Labels that are placed later avoid
+// the line.
 func (d *drawing) drawCrossing(class string, at int, across span) {
 	d.line(class, d.box(around(at, 0), across))
 	d.obstacles = append(d.obstacles, d.box(around(at, 2), across))
 }
 
-// drawRequests draws each request with a line from the unit that asked. Those that overlap in a lane share its room.
+// drawRequests adds a bar to a case's timeline chart for each request that the case sent to another office. A line
+// joins each bar to the swimlane of the unit that asked. Requests that overlap in one lane are drawn side by side.
 func (d *drawing) drawRequests() {
 	// A lane is divided into parallel tracks. Each request takes the first track that is free when it starts.
-	trackEnds := make([][]int, len(d.lanes)) // by lane and track, where the latest request ends
+	trackEnds := make([][]int, len(d.lanes)) // by lane and track, the position at which the latest request ends
 	var bars []bar
-	var tracks []int // the track of each of bars
+	var tracks []int // the track of each element of bars
 	for _, request := range d.t.Requests {
-		// A brief request is widened so that it can be seen, and starts early enough to stay on the axis.
+		// Widen a brief request so that it can be seen, and start it early enough to stay on the axis.
 		start := min(d.axis.position(request.From), d.axis.end-minStretch)
 		along := span{start, max(start+minStretch, d.axis.position(request.To))}
 		bars = append(bars, bar{TimelineSegment: request, along: along, isRequest: true})
@@ -252,9 +279,9 @@ func (d *drawing) drawRequests() {
 		tracks = append(tracks, track)
 	}
 
-	// The thickness of a bar is known only now, because it depends on the number of tracks in its lane. One or two
-	// tracks each get the thickness of a step's bar, and more share the room of two. A bar leaves a pixel free on each
-	// side to set it off from its neighbours, but stays at least one pixel thick.
+	// Set the thickness only now, because it depends on the number of tracks in the lane. One or two tracks each get
+	// the thickness of a step's bar, and more tracks share the room of two. Leave a pixel free on each side of a bar,
+	// but keep the bar at least one pixel thick.
 	for i, b := range bars {
 		trackCount := len(trackEnds[d.shown[b.Lane]])
 		pitch := min(2*d.barRadius, 4*d.barRadius/trackCount)
@@ -264,7 +291,9 @@ func (d *drawing) drawRequests() {
 	}
 }
 
-// drawAskingLine joins a request to the lane of the unit that held the case when the request was made.
+// drawAskingLine shows who sent a request to another office, in a case's timeline chart. It draws a line from the
+// sender's swimlane to the swimlane of the office that was asked. The sender is whoever had the case when the request
+// began. The at parameter is the line's position on the time axis.
 func (d *drawing) drawAskingLine(request view.TimelineSegment, at int) {
 	for _, segment := range slices.Backward(d.t.Segments) {
 		if !segment.From.After(request.From) {
@@ -274,22 +303,23 @@ func (d *drawing) drawAskingLine(request view.TimelineSegment, at int) {
 	}
 }
 
-// drawSegments draws the path of the case. A segment of the kind SegmentHeld is a thick bar, and any other is thin.
+// drawSegments draws the route of a case in its timeline chart. The route consists of segments, each of which is a
+// period that the case spent in one step. A segment is a thick bar if a unit or officer had to work on the case, and a
+// thin line if it was a wait or a pause.
 func (d *drawing) drawSegments() {
 	for i, s := range d.t.Segments {
 		b := bar{TimelineSegment: s, along: d.axis.segments[i].span, across: around(d.centre(s.Lane), d.barRadius)}
-		// Thick bars are for time in which the unit is known to have owed work. A wait is not its time, and a daily
-		// list shows only where the case was.
+		// Keep thick bars for time in which the unit owed work. A wait does not count as the unit's time.
 		if s.Kind != view.SegmentHeld {
 			b.across = around(d.centre(s.Lane), 4)
 		}
 		isLast := i == len(d.t.Segments)-1
 		if !isLast && d.centre(d.t.Segments[i+1].Lane) == d.centre(s.Lane) && b.along.length() > 1 {
-			b.along.end-- // a hairline between two steps in one lane, unless it would leave nothing of the bar
+			b.along.end-- // leave a one-pixel gap between two steps in the same lane
 		}
 		switch {
 		case s.Kind == view.SegmentWaiting, s.Kind == view.SegmentPaused:
-			// A wait is drawn as a line. The invisible bar over it carries the tooltip and the link.
+			// Draw a wait as a line, with an invisible bar on top to carry the tooltip and the link.
 			d.line("t-wait", d.box(b.along, around(b.across.middle(), 0)))
 			d.drawBar("t-clear", b)
 		case isLast && s.To.Equal(d.t.Now): // the case is still at this step
@@ -300,13 +330,14 @@ func (d *drawing) drawSegments() {
 	}
 }
 
-// drawBar draws a bar with its tooltip, its link and its excess, which is the part beyond the time allowed. It adds the
-// bar to d.bars, to be labelled later, and to the obstacles that other labels avoid.
+// drawBar draws one bar of a case's timeline chart, with a tooltip and, where possible, a link to its journal entry.
+// Any part beyond the step's time budget is highlighted. It adds the bar to d.bars, to be labelled later, and to the
+// obstacles that other labels avoid.
 func (d *drawing) drawBar(class string, b bar) {
 	element := "g"
 	attributes := ""
-	// EntryURL is empty if there is no page to link to, as in a standalone file. A bar that did not begin with an entry
-	// of this case's journal has the entry 0.
+	// EntryURL is empty if there is no page to link to, as in a standalone file. Entry is 0 if the bar did not begin
+	// with an entry in this case's journal.
 	if d.t.EntryURL != "" && b.Entry > 0 {
 		element = "a"
 		attributes = fmt.Sprintf(` href="%s%d"`, escape(d.t.EntryURL), b.Entry)
@@ -318,10 +349,10 @@ func (d *drawing) drawBar(class string, b bar) {
 	d.rect(class, d.box(b.along, b.across), corner)
 	b.overFrom = b.along.end
 	if !b.OverAt.IsZero() {
-		// OverAt may precede the bar, and a brief excess is widened so that it can be seen.
+		// Keep the overrun within the bar, because OverAt may precede it. Widen a brief overrun so that it can be seen.
 		b.overFrom = max(b.along.start, min(d.axis.position(b.OverAt), b.along.end-2*corner))
 		d.rect("t-overrun", d.box(span{b.overFrom, b.along.end}, b.across), corner)
-		if b.overFrom > b.along.start { // square the corners where the excess meets the rest of the bar
+		if b.overFrom > b.along.start { // square the corners where the overrun meets the rest of the bar
 			d.rect("t-overrun", d.box(span{b.overFrom, b.overFrom + corner}, b.across), 0)
 		}
 	}
@@ -331,8 +362,11 @@ func (d *drawing) drawBar(class string, b bar) {
 	d.bars = append(d.bars, b)
 }
 
-// drawMoments draws a line for the due date, the result, and the time that is viewed or else the present, as far as the
-// timeline has them. It labels the lines where there is room.
+// drawMoments draws labelled lines across a case's timeline chart. They mark the due date, the time at which the
+// applicant's result was ready, and the current time, where these exist.
+//
+// A user can also view the case as it was at an earlier time. The chart then marks that time instead of the current
+// time, and fades everything later.
 func (d *drawing) drawMoments() {
 	if !d.t.ViewedAt.IsZero() { // fade what came later
 		later := span{d.axis.position(d.t.ViewedAt), d.axis.end}
@@ -341,23 +375,23 @@ func (d *drawing) drawMoments() {
 
 	moments := d.moments()
 	across := d.across
-	if !d.isUpright { // a wide drawing has the labels in a row below the lanes, and the lines reach down to it
+	if !d.isUpright { // in the wide layout the labels are below the lanes, so extend the lines to them
 		across.end += 6
 	}
 	for _, m := range moments {
 		d.drawCrossing(m.class, d.axis.position(m.at), across)
 	}
 
-	// A dot shows where the case is now. There is none if the user is looking at an earlier time, or if the last bar
-	// does not end at Now because the case is settled. The segments are drawn after the requests, so the last bar is
-	// the case's latest segment.
+	// Draw a dot at the end of the last bar, to show where the case is now. There is no dot if the work has finished,
+	// or if the user is viewing an earlier time. The last bar cannot be a request to another office, because requests
+	// are drawn first.
 	if last := d.bars[len(d.bars)-1]; last.To.Equal(d.t.Now) && d.t.ViewedAt.IsZero() {
 		dot := d.box(around(last.along.end, 6), around(last.across.middle(), 6))
 		d.rect("t-here", dot, 6)
 		d.obstacles = append(d.obstacles, dot)
 	}
 
-	// The labels come last, so that they avoid all the lines and the dot.
+	// Write the labels last, so that they avoid all the lines and the dot.
 	for _, m := range moments {
 		d.labelMoment(m)
 	}

@@ -8,7 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// layOutRows sizes a wide drawing, and writes the name of each lane on its left and the time on its right.
+// layOutRows sets up the wide layout of a case's timeline chart, in which each swimlane is a row and time runs to the
+// right. It computes the page size, the rows and the time axis. It then writes each lane's name on the left and its
+// total time on the right.
 func (d *drawing) layOutRows() {
 	names := make([]label, len(d.lanes))
 	nameWidth := 80
@@ -29,7 +31,9 @@ func (d *drawing) layOutRows() {
 	d.write(wrap("t-note", d.tr("timeline::Used"), totals.length(), 1), box{totals, span{2, 2 + lineHeight}}, alignEnd)
 }
 
-// laneTotal returns the time that a lane used, with its excess below.
+// laneTotal returns the label that shows a swimlane's total working time in a case's timeline chart. Any overrun (time
+// beyond the budget) follows on a new line. The room parameter is the available width in pixels. The phone layout
+// (isUpright) has narrow lanes, so it uses smaller text and more lines.
 func (d *drawing) laneTotal(lane view.TimelineLane, room int) (total label) {
 	usedClass, overrunClass, maxLines := "t-strong", "t-late", 1
 	if d.isUpright {
@@ -46,7 +50,9 @@ func (d *drawing) laneTotal(lane view.TimelineLane, room int) (total label) {
 	return total
 }
 
-// layOutColumns sizes an upright drawing, and writes the name and the time of each lane above it.
+// layOutColumns sets up the phone layout of a case's timeline chart, in which each swimlane is a column and time runs
+// downwards. It computes the page size, the columns and the time axis. It then writes each lane's name and total time
+// above its column.
 func (d *drawing) layOutColumns() {
 	d.divide(span{datesWidth, d.width}, mapSlice(d.lanes, columnWidth))
 
@@ -55,7 +61,7 @@ func (d *drawing) layOutColumns() {
 	var nameHeight, totalHeight int
 	for i, lane := range d.lanes {
 		room := d.bands[i].length() - 2
-		// Columns on a phone are narrow, so a unit's short name is preferred.
+		// Prefer a unit's short name, because columns on a phone are narrow.
 		names[i] = d.laneName(lane, cmp.Or(lane.Short, lane.Title), room, 3)
 		totals[i] = d.laneTotal(lane, room)
 		nameHeight = max(nameHeight, names[i].height()+2)
@@ -73,7 +79,8 @@ func (d *drawing) layOutColumns() {
 	}
 }
 
-// columnWidth returns the room for a lane in an upright drawing: that of the longest word of its name, within limits.
+// columnWidth returns the width in pixels that a swimlane needs in the phone layout of a timeline chart. This is the
+// width of the longest word in the lane's name, within fixed limits.
 func columnWidth(lane view.TimelineLane) int {
 	const narrowest, widest = 62, 90
 	width := narrowest
@@ -83,7 +90,9 @@ func columnWidth(lane view.TimelineLane) int {
 	return min(width, widest)
 }
 
-// divide gives each lane the room that it needs, and shares out evenly what is left over or lacking.
+// divide gives each swimlane of a timeline chart its share of the available space, and stores the result in d.across
+// and d.bands. The across parameter is the pixel range for all lanes together. The needs parameter gives each lane's
+// preferred size. Any surplus or shortfall is spread evenly over the lanes.
 func (d *drawing) divide(across span, needs []int) {
 	d.across = across
 	spare := across.length()
@@ -99,6 +108,9 @@ func (d *drawing) divide(across span, needs []int) {
 	}
 }
 
+// laneName returns the heading of a swimlane in a case's timeline chart. The heading is highlighted if the lane's unit
+// or officer exceeded a time budget. If the lane belongs to another office that was asked for an opinion or for some
+// work, the note "asked" follows. The room parameter is the available width in pixels.
 func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines int) label {
 	class := "t-strong"
 	if lane.Overrun > 0 {
@@ -114,11 +126,12 @@ func (d *drawing) laneName(lane view.TimelineLane, title string, room, maxLines 
 	return name
 }
 
-// drawAxis draws the grid and, where there is room, writes its dates and the length of each fold.
+// drawAxis draws the grid lines of a case's timeline chart and, where there is room, labels them with dates or times.
+// Periods that the axis compresses ("folds") are labelled with their real length instead.
 func (d *drawing) drawAxis() {
 	ticks, caption := d.axis.ticks()
-	// The caption stands in the empty corner before the first date: the dates run along the top of a wide drawing, and
-	// down the left of an upright one.
+	// Put the caption, such as "Week", in the empty corner before the first date. The dates run along the top of the
+	// wide layout, and down the left of the phone layout (isUpright).
 	corner := box{span{2, d.axis.start}, span{2, 2 + lineHeight}}
 	if d.isUpright {
 		corner = box{span{1, datesWidth}, span{d.axis.start - 22 - lineHeight, d.axis.start - 22}}
@@ -133,20 +146,23 @@ func (d *drawing) drawAxis() {
 
 	for _, t := range ticks {
 		isLabelled := d.labelTick(t)
-		// A day that is too narrow for its labels tries the shortest as if it were a point, so that the label may reach
-		// over its neighbours. A mere sliver does not, and a point has been tried that way already.
+		// If a day is too narrow for its labels, centre the shortest label on the day and let it extend over the
+		// neighbouring days. A very narrow day stays unlabelled. A tick that is a point needs no second attempt,
+		// because its labels could already extend freely.
 		if !isLabelled && t.length() >= minStretch {
 			shortest := t.labels[len(t.labels)-1]
 			d.labelAxis(label{{"t-note", shortest.In(d.lang)}}, around(t.middle(), 0))
 		}
-		// A day that takes up room always gets its line. A point gets one only with its label, which gives it meaning.
+		// Always draw the line of a day that takes up room. Draw the line of a point only if it has a label, without
+		// which the line means nothing.
 		if isLabelled || t.length() > 0 {
 			d.line("t-grid", d.box(around(t.start, 0), d.across))
 		}
 	}
 }
 
-// labelTick writes the first label of a tick that has room, and reports whether there was one.
+// labelTick labels a mark on a chart's time axis, using the first of the mark's alternative labels that fits. It
+// reports whether any label fitted.
 func (d *drawing) labelTick(t tick) bool {
 	for _, text := range t.labels {
 		if d.labelAxis(label{{"t-note", text.In(d.lang)}}, t.span) {
@@ -156,6 +172,7 @@ func (d *drawing) labelTick(t tick) bool {
 	return false
 }
 
+// labelFold labels a compressed ("folded") period on a chart's time axis with its real length in working time.
 func (d *drawing) labelFold(s *stretch) {
 	l := label{{"t-note", "‹ " + d.duration(s.actual) + " ›"}}
 	if d.isUpright {
@@ -164,9 +181,11 @@ func (d *drawing) labelFold(s *stretch) {
 	d.labelAxis(l, s.span)
 }
 
-// labelAxis writes a label beside a part of the axis or a point on it, and reports whether there was room.
+// labelAxis writes a label in the margin beside a chart's time axis, and reports whether there was room. The along
+// parameter is the pixel range on the axis that the label describes. The label is centred on that range, and must fit
+// within it. If the range is a single point, the label may take as much room as it needs.
 func (d *drawing) labelAxis(l label, along span) bool {
-	size := l.width() // along the axis
+	size := l.width() // the label's size along the axis
 	across := span{2, 2 + lineHeight}
 	align := alignMiddle
 	if d.isUpright {
@@ -174,7 +193,7 @@ func (d *drawing) labelAxis(l label, along span) bool {
 		across = span{1, datesWidth}
 		align = alignStart
 	}
-	if along.length() == 0 { // a point gets the room that its label needs
+	if along.length() == 0 { // widen a point to fit its label
 		along = along.grow(size/2 + 1)
 	}
 
@@ -185,19 +204,21 @@ func (d *drawing) labelAxis(l label, along span) bool {
 	return d.write(l, d.box(along, across), align)
 }
 
-// labelMoment writes the label of a line below a wide drawing, or beside the line in an upright one.
+// labelMoment labels a line that marks a point in time, such as the due date, in a case's timeline chart. The label
+// goes below the chart in the wide layout, and next to the line in the phone layout. It uses the short text if the full
+// text does not fit.
 func (d *drawing) labelMoment(m moment) {
 	at := d.axis.position(m.at)
 	long := label{{m.class, m.text}}
 	short := label{{m.class, m.short}}
-	if d.isUpright { // there is no spare row here, so the label lies over the lanes, on a plate that keeps it legible
+	if d.isUpright { // the phone layout has no spare row, so write over the lanes, on a background
 		region := box{d.across, around(at, lineHeight+8)}
 		d.writeNear(region, d.width, at+1, "t-plate", long, short)
 		return
 	}
 
-	// If another line is so near that the two labels would collide, they are pushed apart: that of the earlier time
-	// to the left and the other to the right. m itself compares as 0, and so adds nothing.
+	// If another line is so near that the labels would collide, push the earlier time's label left and the later time's
+	// label right. The loop also visits m itself, which compares as 0 and so adds nothing.
 	x := at
 	for _, other := range d.moments() {
 		distance := d.axis.position(other.at) - at
@@ -212,7 +233,9 @@ func (d *drawing) labelMoment(m moment) {
 	d.writeNear(region, x, row.middle(), "", long, short)
 }
 
-// labelLoops puts the number of returns on the upper edge of each frame, or as near to it as there is room.
+// labelLoops labels the frames in a case's timeline chart that highlight where the case was passed back and forth. Each
+// label says how often the case was sent back. It goes on the frame's top edge, or as near to that edge as there is
+// room.
 func (d *drawing) labelLoops() {
 	for _, loop := range d.t.Loops {
 		frame := d.frame(loop)
@@ -227,14 +250,16 @@ func (d *drawing) labelLoops() {
 	}
 }
 
-// labelBars labels the excesses first, so that they get the room, and then the steps, requests and waits.
+// labelBars writes the labels on or beside the bars of a case's timeline chart. It first marks the parts that exceeded
+// a time budget as "Step late", so that those labels get the first choice of position. It then writes the titles of the
+// steps, requests and waits.
 func (d *drawing) labelBars() {
 	for _, b := range d.bars {
-		if b.OverAt.IsZero() { // the bar has no excess
+		if b.OverAt.IsZero() { // the bar has no overrun
 			continue
 		}
 		overrun := span{b.overFrom, b.along.end}
-		if d.isUpright { // text runs across an upright bar, which is too narrow to hold it
+		if d.isUpright { // in the phone layout bars are vertical, and too narrow to hold text
 			d.labelBeside(b, overrun, "t-late t-small", d.tr("Step late"))
 		} else {
 			d.labelInside(b, overrun, "t-on-overrun", d.tr("Step late"))
@@ -244,20 +269,20 @@ func (d *drawing) labelBars() {
 		along := span{b.along.start, b.overFrom}
 		clause, _, _ := strings.Cut(b.Title, ", ") // the title of a step is often a list of duties
 		length := d.duration(d.cal.Between(b.From, b.To))
-		// The texts are alternatives, of which the first that fits is written. A wait is drawn as a line, so its label
-		// stands beside it. A pause also gives its length, which its line does not show if it is folded.
+		// The texts are alternatives, and the first that fits is written. A wait is drawn as a line, so its label goes
+		// beside it. A pause's label also gives its length, because the axis may have compressed the pause.
 		switch {
 		case b.Kind == view.SegmentPaused:
 			d.labelBeside(b, along, "t-note", clause+", "+length, clause, d.tr("Waiting"))
 		case b.Kind == view.SegmentWaiting:
 			d.labelBeside(b, along, "t-note", clause, d.tr("Waiting"))
-		case b.isRequest && d.isUpright: // no label: none fits inside, and one between parallel bars could mean either
-		case b.isRequest: // its title is its status, such as "No answer yet"
+		case b.isRequest && d.isUpright: // no label: it cannot fit inside, and would be ambiguous between parallel bars
+		case b.isRequest: // a request's title is its status, such as "No answer yet"
 			d.labelInside(b, along, "t-note", b.Title)
-		case d.isUpright: // such a bar is too thin to hold text
+		case d.isUpright: // a vertical bar is too narrow to hold text
 			d.labelBeside(b, along, "t-note", clause)
-		// The length is that of the whole bar. With an excess, the label stands on the part before it, and the length
-		// would be read as that of the part.
+		// Offer the length only if there is no overrun. Otherwise the label covers just the part before the overrun,
+		// and the whole bar's length would be mistaken for that part's length.
 		case b.OverAt.IsZero():
 			d.labelInside(b, along, "t-on-bar", b.Title, clause, length)
 		default:
@@ -266,7 +291,10 @@ func (d *drawing) labelBars() {
 	}
 }
 
-// labelInside writes the first text that fits on a part of a bar, on the wider side of a moment's line that crosses it.
+// labelInside writes a label on a bar of a case's timeline chart. It tries the given texts in order, and writes the
+// first that fits. The along parameter is the pixel range of the part of the bar that may be used.
+//
+// A line, such as the line of the due date, may cut that part in two. The label then goes in the larger piece.
 func (d *drawing) labelInside(b bar, along span, class string, texts ...string) {
 	if !d.t.ViewedAt.IsZero() { // white text cannot be read on a faded bar
 		along.end = min(along.end, d.axis.position(d.t.ViewedAt))
@@ -285,14 +313,18 @@ func (d *drawing) labelInside(b bar, along span, class string, texts ...string) 
 	}
 }
 
-// laneText is a text that stands beside a bar in a lane.
+// laneText records that a text has been written in one swimlane of a case's timeline chart. It lets the chart avoid
+// repeating the same label in that lane.
 type laneText struct {
 	lane int
 	text string
 }
 
-// labelBeside writes the first text that has room next to a part of a bar. A step in which the unit owed work does not
-// repeat a text that its lane already has.
+// labelBeside writes a label next to a bar of a case's timeline chart. It tries the given texts in order, and writes
+// the first that fits. The along parameter is the pixel range of the part of the bar that the label describes.
+//
+// A case can pass through the same step many times. To avoid clutter, a bar of active work (view.SegmentHeld) is not
+// labelled if its swimlane already shows the same text.
 func (d *drawing) labelBeside(b bar, along span, class string, texts ...string) {
 	for _, text := range texts {
 		if b.Kind == view.SegmentHeld && slices.Contains(d.beside, laneText{b.Lane, text}) {
@@ -305,10 +337,12 @@ func (d *drawing) labelBeside(b bar, along span, class string, texts ...string) 
 	}
 }
 
-// writeBeside writes text next to a part of a bar if there is room for all of it, and reports whether it did. The label
-// of a pause may be longer than its line, because folding can leave even a long pause with a short one.
+// writeBeside writes a label next to a bar of a case's timeline chart, and reports whether there was room for the whole
+// text. The along parameter is the part of the bar to label. The label of a pause gets extra room, because the axis may
+// compress even a long pause to a short line.
 func (d *drawing) writeBeside(b bar, along span, class, text string) bool {
-	// A wide drawing has room for one line of text above or below the bar, clear of the names and totals at its sides.
+	// The wide layout has room for one line of text above or below the bar. Keep clear of the names and totals at the
+	// sides.
 	if !d.isUpright {
 		l := label{{class, text}}
 		region := box{along.grow(2 * minStretch), b.across.grow(lineHeight + 10)}
@@ -323,8 +357,9 @@ func (d *drawing) writeBeside(b bar, along span, class, text string) bool {
 		along = along.grow(lineHeight / 2)
 	}
 
-	// An upright drawing has little room between its lanes. Wrap the text ever narrower, until it fits between the
-	// shapes without covering the dates on the left. A truncated text is of no use: the caller may have a shorter one.
+	// The phone layout (isUpright) has little room between lanes. Try narrower and narrower wrapping, until the text
+	// fits between the shapes without covering the dates on the left. Reject a truncated text, because the caller may
+	// have a shorter alternative.
 	for _, room := range []int{150, 100, 64, 44} {
 		l := wrap(class, text, room, 3)
 		if l.isTruncated() {

@@ -10,21 +10,23 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Verification compares databases that should hold and run the same catalogue. Call Add for
-// each database, then Compare.
+// Verification checks that several databases, such as a database and its backup, have the same catalogue of procedures.
+// Call Add or AddUnreadable for each database, and then call Compare once. The exported fields then hold the result.
 type Verification struct {
-	Sources     []string     `json:"sources"`
-	Procedures  int          `json:"procedures"` // procedures whose latest version every source holds
+	Sources []string `json:"sources"`
+	// Procedures is the number of procedures whose latest version is in every readable database.
+	Procedures  int          `json:"procedures"`
 	Divergences []Divergence `json:"divergences"`
-	// Reworded lists procedures of which one version has the same rules everywhere but differs
-	// in titles, fees, legal sources or national statuses.
+	// Reworded lists the procedures that have two copies with the same rules but different texts, such as titles, fees
+	// or legal sources.
 	Reworded []string `json:"reworded"`
 
-	copies   map[string][]VersionCopy // by procedure
-	readable []string                 // the sources that could be read
+	copies   map[string][]VersionCopy // keyed by procedure name
+	readable []string                 // the databases that could be read
 }
 
-// Add adds a database with its catalogue.
+// Add records one database's catalogue of procedures, for [Verification.Compare] to check against the other databases.
+// The source parameter is the name under which the result shows the database.
 func (v *Verification) Add(source string, c view.Catalogue) {
 	v.Sources = append(v.Sources, source)
 	v.readable = append(v.readable, source)
@@ -33,7 +35,8 @@ func (v *Verification) Add(source string, c view.Catalogue) {
 	}
 
 	for _, version := range c.Procedures {
-		// The district "" stands for the database itself.
+		// Record one copy for the database itself, with the district "", and one for each district that uses the
+		// version.
 		for _, district := range append([]string{""}, version.Districts...) {
 			v.copies[version.Procedure] = append(v.copies[version.Procedure], VersionCopy{
 				Source:    source,
@@ -46,7 +49,8 @@ func (v *Verification) Add(source string, c view.Catalogue) {
 	}
 }
 
-// AddUnreadable adds a database that is corrupt, as a divergence.
+// AddUnreadable records that a database could not be compared because it is corrupt. It adds a [Divergence] of kind
+// "unreadable", with the error's text as the message.
 func (v *Verification) AddUnreadable(source string, why error) {
 	v.Sources = append(v.Sources, source)
 	v.Divergences = append(v.Divergences, Divergence{
@@ -56,7 +60,8 @@ func (v *Verification) AddUnreadable(source string, why error) {
 	})
 }
 
-// Compare finds the divergences between the databases that were added.
+// Compare compares the catalogues of the databases that were added, and stores the result in v.Divergences,
+// v.Procedures and v.Reworded. Call it once, after adding all the databases.
 func (v *Verification) Compare(lang i18n.Lang) {
 	v.Reworded = []string{}
 	for name, copies := range sortedByKey(v.copies) {
@@ -67,7 +72,14 @@ func (v *Verification) Compare(lang i18n.Lang) {
 	}
 }
 
-// compareProcedure adds the divergences between the copies of one procedure.
+// compareProcedure checks that several databases agree about the named procedure. The copies parameter lists every
+// version of the procedure in every database. Each of these problems is added to v.Divergences:
+//
+//   - a database lacks the latest version
+//   - one version has different rules in two places
+//   - districts use different versions
+//
+// If every readable database has the latest version, the procedure is counted in v.Procedures.
 func (v *Verification) compareProcedure(name string, copies []VersionCopy, lang i18n.Lang) {
 	p := NewPrinter(lang)
 	add := func(kind, message string, involved []VersionCopy) {
@@ -76,7 +88,7 @@ func (v *Verification) compareProcedure(name string, copies []VersionCopy, lang 
 		}
 	}
 
-	// Only the latest version has to be everywhere: a database that was set up later may never have had the old ones.
+	// Require only the latest version everywhere, because a newer database may never have had the old versions.
 	latest := slices.MaxFunc(copies, func(a, b VersionCopy) int { return cmp.Compare(a.Version, b.Version) }).Version
 	lacking := v.sourcesWithout(latest, copies)
 	if len(lacking) == 0 {
@@ -89,14 +101,16 @@ func (v *Verification) compareProcedure(name string, copies []VersionCopy, lang 
 	rulesDiffer := func(a, b VersionCopy) bool { return a.Version == b.Version && a.RulesHash != b.RulesHash }
 	add("rules", p.Tr("the same version has different rules"), conflictingCopies(copies, rulesDiffer))
 
-	// A copy without a district is the database's own. A database holds old versions too, which is no divergence.
+	// Compare only the districts' copies. A database itself keeps old versions too, which is not a divergence.
 	districtsDiffer := func(a, b VersionCopy) bool {
 		return a.District != "" && b.District != "" && a.Version != b.Version
 	}
 	add("version", p.Tr("districts use different versions for new cases"), conflictingCopies(copies, districtsDiffer))
 }
 
-// sourcesWithout returns a copy without hashes for each readable source that has no copy of the version.
+// sourcesWithout finds the databases (sources) that lack the given version of a procedure. It ignores databases that
+// could not be read. The copies parameter lists every version of the procedure in every database. Each result names one
+// database, and has only Source and Version set.
 func (v *Verification) sourcesWithout(version int, copies []VersionCopy) (lacking []VersionCopy) {
 	for _, source := range v.readable {
 		if !slices.ContainsFunc(copies, func(c VersionCopy) bool { return c.Source == source && c.Version == version }) {
@@ -106,9 +120,10 @@ func (v *Verification) sourcesWithout(version int, copies []VersionCopy) (lackin
 	return lacking
 }
 
-// hasRewordedCopy reports whether two copies have the same rules but different texts.
+// hasRewordedCopy reports whether a procedure's wording differs between two of its stored copies, although their rules
+// are the same. For example, a title may have been corrected in only one of two databases.
 func hasRewordedCopy(copies []VersionCopy) bool {
-	textsHashes := map[string]string{} // by rules hash
+	textsHashes := map[string]string{} // keyed by rules hash
 	for _, c := range copies {
 		if seen := textsHashes[c.RulesHash]; seen != "" && seen != c.textsHash {
 			return true
@@ -118,7 +133,9 @@ func hasRewordedCopy(copies []VersionCopy) bool {
 	return false
 }
 
-// conflictingCopies returns the copies that conflict with at least one other.
+// conflictingCopies finds the copies of a procedure, held by different databases or districts, that disagree with each
+// other. The conflict function reports whether two copies disagree. The result includes every copy that disagrees with
+// at least one other.
 func conflictingCopies(copies []VersionCopy, conflict func(a, b VersionCopy) bool) (found []VersionCopy) {
 	for _, c := range copies {
 		if slices.ContainsFunc(copies, func(other VersionCopy) bool { return conflict(c, other) }) {
@@ -128,10 +145,11 @@ func conflictingCopies(copies []VersionCopy, conflict func(a, b VersionCopy) boo
 	return found
 }
 
-// Divergence is one difference between the databases. Kind is one of:
+// Divergence is one difference between the procedure catalogues of several databases, as found by a Verification. Kind
+// is one of:
 //
-//   - "missing": a database lacks the latest version that another holds
-//   - "rules": the same version has different rules
+//   - "missing": a database lacks the procedure's latest version
+//   - "rules": the same version has different rules in two places
 //   - "version": districts use different versions for new cases
 //   - "unreadable": a database is corrupt
 type Divergence struct {
@@ -141,18 +159,20 @@ type Divergence struct {
 	Copies    []VersionCopy `json:"copies"`
 }
 
-// VersionCopy is a procedure version as a database holds it, or as one of its districts runs
-// it.
+// VersionCopy identifies one version of a procedure in one place, so that catalogues can be compared. The place is
+// either a database (Source) that stores the version, or a district in that database that uses the version.
 type VersionCopy struct {
-	Source    string `json:"source"`
-	District  string `json:"district"` // "": the database itself
-	Version   int    `json:"version"`
-	RulesHash string `json:"rules_hash"` // "": the database lacks this version
+	Source   string `json:"source"`
+	District string `json:"district"` // empty for the database itself
+	Version  int    `json:"version"`
+	// a hash of the version's rules; empty if the database lacks this version or is unreadable
+	RulesHash string `json:"rules_hash"`
 
 	textsHash string
 }
 
-// verificationText lists each divergence with the versions involved.
+// verificationText formats the result of comparing the procedure catalogues of several databases. It lists each
+// difference with the versions involved, or says that the catalogues are identical.
 func verificationText(v Verification, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	for _, divergence := range v.Divergences {
@@ -169,7 +189,9 @@ func verificationText(v Verification, lang i18n.Lang) string {
 	return p.String()
 }
 
-// versionCopyRows returns a row for each version and rules hash, with the places that have such a copy.
+// versionCopyRows returns a table that shows which databases and districts have which version of a procedure. Each row
+// has a version number, a hash of that version's rules, and the places that have it. If the same version has different
+// rules in two places, it gets two rows.
 func (p *Printer) versionCopyRows(copies []VersionCopy) (rows Table) {
 	for _, c := range copies {
 		if c.RulesHash == "" { // the database lacks this version, or is unreadable

@@ -9,10 +9,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// webhookText returns only the secret, so that a script can use the output as it is.
+// webhookText returns the terminal output for a webhook that has just been given a signing secret. The output is only
+// the secret, so that a script can capture it directly.
 func webhookText(w webhook.Webhook, _ i18n.Lang) string { return w.Secret + "\n" }
 
-// webhooksText returns a table with one row per webhook, and below it what is wrong with any.
+// webhooksText formats a list of webhooks for a terminal. It returns a table with one row per webhook, followed by a
+// line for each delivery problem. The column "Parked cases" counts the cases whose events are waiting for a retry after
+// a failed post.
 func webhooksText(list webhook.Webhooks, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	if len(list.Webhooks) == 0 {
@@ -39,6 +42,9 @@ func webhooksText(list webhook.Webhooks, lang i18n.Lang) string {
 	return p.String()
 }
 
+// writeWebhookProblems writes a line for each problem that keeps a webhook from getting all its events. It writes
+// nothing for a healthy webhook. In the output, a "parked" case is one whose events are waiting for a retry after a
+// failed post.
 func (p *Printer) writeWebhookProblems(hook *webhook.Webhook) {
 	if rejection := hook.Rejection; rejection != nil {
 		p.Line("%s", p.Tr("the receiver of webhook %s has rejected events since %s; they are sent again only if you retry them: %s",

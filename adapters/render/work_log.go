@@ -12,7 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// workLogText returns the totals, then each piece of work with its dates and times.
+// workLogText formats a work log, the list of what one officer did in a period, for a terminal. It shows the totals,
+// then counts by kind of work, and then each piece of work with its dates and durations.
 func workLogText(log report.WorkLog, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	p.WriteString(incompleteText(log.AsOf, lang))
@@ -36,7 +37,9 @@ func workLogText(log report.WorkLog, lang i18n.Lang) string {
 	return p.String()
 }
 
-// writeOfficerFigures writes the head of a work log.
+// writeOfficerFigures writes the opening lines of a work log, the list of what one officer did in a period. The lines
+// name the officer and the period, and summarise the officer's steps, current cases and overrun (time beyond time
+// budgets).
 func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 	period := log.Period.Title().In(p.Lang)
 	if log.Month != "" {
@@ -44,7 +47,7 @@ func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 	}
 	p.Line("%s, %s: %s", cmp.Or(log.OfficerName, log.Officer), period, p.Tr("%d {work item|work items}", log.Count))
 
-	if median := log.UnitMedianSteps; median != nil { // an officer with no role in the period has no unit to compare with
+	if median := log.UnitMedianSteps; median != nil { // nil if the officer had no role in the period, and so no unit
 		p.Line("%s", p.Tr("Steps: %d; the median in their unit is %s", log.Steps, p.decimal(*median)))
 	}
 	p.Line("%s", p.Tr("Currently assigned: %d pending, %d overdue", log.Pending, log.ResultOverdue))
@@ -53,8 +56,12 @@ func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 	p.Line("%s", p.Tr("A step that the officer did not finish is listed in the period in which they last held it."))
 }
 
-// writeWorkTotals adds up the pieces of work. If their excess is not that of the head of the log, it says what each
-// counts.
+// writeWorkTotals writes the totals of a work log, the list of what one officer did in a period. It counts the pieces
+// of work that were within their time budget, over it, or without a budget. It also adds up their overrun (time beyond
+// the budgets).
+//
+// The log's opening lines show a second total, log.OverrunSeconds. That total counts all of a case's overrun in one
+// period, whereas this one counts each step in its own period. If the two differ, two more lines explain why.
 func (p *Printer) writeWorkTotals(log *report.WorkLog) {
 	var overrun time.Duration
 	for _, work := range log.Items {
@@ -72,10 +79,11 @@ func (p *Printer) writeWorkTotals(log *report.WorkLog) {
 	}
 }
 
-// countOver returns how many pieces of work have an excess.
+// countOver returns how many of an officer's pieces of work exceeded their time budget.
 func countOver(totals report.WorkTotals) int { return totals.Count - totals.InTime - totals.NoDue }
 
-// writeCompletedWork writes a row for each piece of work.
+// writeCompletedWork writes a table of an officer's pieces of work. Each row shows the case, what the officer did, when
+// the work was received, due and done, and how its duration compares with the time budget.
 func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 	rows := Table{{
 		p.Tr("CASE"), p.Tr("WORK"), p.Tr("RECEIVED"), p.Tr("DUE"), p.Tr("DONE"),
@@ -86,12 +94,12 @@ func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 		done := "-"
 		if work.Finished {
 			done = view.FormatTime(*work.Done, work.Zone)
-		} else if work.Duty != nil { // Did says only that the step was not finished, so the duty names it
+		} else if work.Duty != nil { // Did says only that the step was not finished, so add the step's duty
 			did += ": " + truncate(*work.Duty, 30)
 		}
 
 		due := "-"
-		if work.Due != nil { // a step without a time limit has none
+		if work.Due != nil { // nil for a step without a time limit, for example
 			due = view.FormatDue(*work.Due, work.Zone) + timetext.ProvisionalNote(work.DueIsProvisional).In(p.Lang)
 		}
 
@@ -102,7 +110,9 @@ func (p *Printer) writeCompletedWork(items []report.CompletedWork) {
 	p.Table("", len(rows[0]), rows...)
 }
 
-// workRemark says if work was done for somebody else, and if its step had an excess although the officer has none.
+// workRemark returns the remarks for one row of an officer's work log, or "" if there are none. If the officer acted on
+// somebody's behalf, a remark names that person. If the step exceeded its time budget but none of the excess is this
+// officer's, a remark says so.
 func (p *Printer) workRemark(work *report.CompletedWork) string {
 	var remarks []string
 	if work.For != nil {
@@ -114,7 +124,8 @@ func (p *Printer) workRemark(work *report.CompletedWork) string {
 	return strings.Join(remarks, "; ")
 }
 
-// hoursOrDash formats some seconds of working time, or returns a dash if there are none.
+// hoursOrDash formats seconds of working time for a table cell, such as "7 h 15 min". It returns "-" if seconds is nil
+// or points to zero.
 func (p *Printer) hoursOrDash(seconds *float64) string {
 	if seconds == nil || *seconds == 0 {
 		return "-"

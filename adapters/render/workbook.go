@@ -14,24 +14,24 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// sheet is a table of a workbook. The first row is its heading. A cell is an int, a float64, a string or a
-// calendar.Date.
+// sheet is a table of figures that becomes one worksheet of an Excel file. The first row is the header. Each cell is an
+// int, a float64, a string or a calendar.Date.
 type sheet struct {
 	name string
 	rows [][]any
-	bold map[int]bool // by index, the rows of totals
+	bold map[int]bool // the indexes of the rows to set in bold, such as totals
 }
 
 // workbookFont is the typeface of every cell.
 const workbookFont = "Arial"
 
-// The numbers of formats that every spreadsheet program has built in.
+// The IDs of number formats that are built into every spreadsheet program.
 const (
 	twoDecimalsFormat = 2
 	textFormat        = 49
 )
 
-// writeWorkbook writes an .xlsx file with the sheets that fill adds.
+// writeWorkbook creates an Excel workbook, calls fill to add the sheets, and writes the result to out as an .xlsx file.
 func writeWorkbook(out io.Writer, fill func(*excelize.File) error) error {
 	book := excelize.NewFile()
 	defer book.Close() // removes the temporary files of large sheets
@@ -53,8 +53,8 @@ func writeWorkbook(out io.Writer, fill func(*excelize.File) error) error {
 	return writeSortedParts(out, packed.Bytes())
 }
 
-// writeSortedParts copies a workbook with its parts sorted by name. excelize writes streamed sheets in a random order,
-// and the same figures should give the same file.
+// writeSortedParts copies an .xlsx file, which is a ZIP archive, to out with its members sorted by name. This makes the
+// output reproducible, because excelize writes streamed sheets in a random order.
 func writeSortedParts(out io.Writer, book []byte) error {
 	parts, err := zip.NewReader(bytes.NewReader(book), int64(len(book)))
 	if err != nil {
@@ -71,8 +71,9 @@ func writeSortedParts(out io.Writer, book []byte) error {
 	return sorted.Close()
 }
 
-// startSheet begins the sheet with an index, whose first row stays in view. The stream stores a string as text, even if
-// it looks like a formula.
+// startSheet adds a named sheet to an Excel workbook, and returns a stream for writing its rows. The index parameter is
+// the sheet's position, counting from 0. The sheet's first row stays in view when scrolling. The stream stores every
+// string as text, even if it looks like a formula.
 func startSheet(book *excelize.File, index int, name string) (stream *excelize.StreamWriter, err error) {
 	if index == 0 { // a new workbook already has one sheet
 		err = book.SetSheetName(book.GetSheetName(0), name)
@@ -83,7 +84,8 @@ func startSheet(book *excelize.File, index int, name string) (stream *excelize.S
 		return nil, err
 	}
 
-	// A stream would leave the stated size at one cell, and a reader that trusts it would miss the others.
+	// Clear the sheet's recorded size. A stream would leave it at one cell, and a program that trusts the size would
+	// miss the other cells.
 	if err := book.SetSheetDimension(name, ""); err != nil {
 		return nil, err
 	}
@@ -96,17 +98,18 @@ func startSheet(book *excelize.File, index int, name string) (stream *excelize.S
 	return stream, stream.SetPanes(&heading)
 }
 
-// cellAddress returns an address such as "B2". The column and the row count from 0. Beyond the edge of a sheet the
-// address is "", which a stream rejects.
+// cellAddress returns the spreadsheet address of a cell, such as "B2" for column 1 and row 1. Columns and rows count
+// from 0. For a cell outside the sheet's limits it returns "", which excelize's stream writer rejects.
 func cellAddress(column, row int) string {
 	address, _ := excelize.CoordinatesToCellName(column+1, row+1)
 	return address
 }
 
-// figureStyles has the ids that a workbook of figures gave its styles.
+// figureStyles holds the IDs of the cell styles that [addFigures] registers in an Excel workbook.
 type figureStyles struct{ heading, bold, date, decimal, boldDecimal int }
 
-// addFigures adds sheets of figures to an empty workbook.
+// addFigures writes tables of figures into an empty Excel workbook, one worksheet for each table. It first registers
+// the cell styles that the tables need.
 func addFigures(book *excelize.File, sheets []sheet) (err error) {
 	var styles figureStyles
 	bold := &excelize.Font{Family: workbookFont, Size: 11, Bold: true}
@@ -137,9 +140,10 @@ func addFigures(book *excelize.File, sheets []sheet) (err error) {
 	return nil
 }
 
-// write writes the widths of the columns and all rows, and ends the stream.
+// write writes the sheet's column widths and all its rows to an Excel stream, and then flushes the stream. The header
+// and the rows in s.bold are set in bold.
 func (s *sheet) write(stream *excelize.StreamWriter, styles figureStyles) error {
-	// A stream puts each column before those that it has, so going backwards stores them in order.
+	// Go backwards so that the columns are stored in order, because the stream puts each new column before the others.
 	for j := range slices.Backward(s.rows[0]) {
 		if err := stream.SetColWidth(j+1, j+1, float64(s.width(j))); err != nil {
 			return err
@@ -162,7 +166,8 @@ func (s *sheet) write(stream *excelize.StreamWriter, styles figureStyles) error 
 	return stream.Flush()
 }
 
-// cell gives a value the style of its type, or else that of its row. A zero date leaves the cell empty.
+// cell converts a value to a styled Excel cell. A date gets the date style, and a zero date gives an empty cell. A
+// float64 gets two decimal places, in bold if rowStyle is s.bold. Any other value gets rowStyle.
 func (s figureStyles) cell(value any, rowStyle int) excelize.Cell {
 	switch value := value.(type) {
 	case calendar.Date:
@@ -180,7 +185,8 @@ func (s figureStyles) cell(value any, rowStyle int) excelize.Cell {
 	return excelize.Cell{StyleID: rowStyle, Value: value}
 }
 
-// width returns the width of a column in characters. It fits the texts below the heading, within limits.
+// width returns the width, in characters, for a column of the sheet. The width fits the column's longest string below
+// the header, but stays between 14 and 56.
 func (s *sheet) width(column int) int {
 	const least, most = 14, 56
 	width := least

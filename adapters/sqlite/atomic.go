@@ -9,11 +9,11 @@ import (
 
 var _ store.Atomic = (*Store)(nil)
 
-// Atomically implements [store.Atomic]. The view reads and writes on the writer's connection, so
-// nobody else can write to the file meanwhile.
+// Atomically implements [store.Atomic]. It calls do with a temporary Store whose reads and writes all run in one
+// transaction. The transaction commits if do returns nil. Nobody else can write to the file until the transaction ends.
 func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) error {
-	// write translates each error into one of package store. An error of do need not be the store's, so it is kept
-	// here, and returned unchanged in preference to that translation.
+	// Keep the error from do, so that it can be returned unchanged. The write method would wrap it in an error of
+	// package store, although the failure may have nothing to do with the database.
 	var doErr error
 	err := s.write(ctx, func(t *tx) error {
 		view := newStore(s.path, s.wall)
@@ -27,7 +27,7 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 		if err := errors.Join(doErr, view.closeStatements()); err != nil {
 			return err
 		}
-		return t.clearGaps(itemAndPrivatePages) // the view may have erased something
+		return t.clearGaps(itemAndPrivatePages) // do may have erased personal data
 	})
 	if doErr != nil {
 		return doErr
@@ -36,6 +36,6 @@ func (s *Store) Atomically(ctx context.Context, do func(store.Store) error) erro
 		return err
 	}
 
-	// The WAL may hold older copies of what the view erased. If this fails, the changes are committed all the same.
+	// The WAL may hold old copies of the data that do erased. If emptying the WAL fails, the changes stay committed.
 	return s.emptyWAL(ctx)
 }

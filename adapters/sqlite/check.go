@@ -11,14 +11,19 @@ import (
 
 var _ store.Checker = (*Store)(nil)
 
-// strayRow identifies a row that no read would return.
+// strayRow identifies an orphaned row that [Store.Check] has found, such as a case whose district does not exist.
 type strayRow struct {
 	CaseID []byte `db:"case_id"`
 	Seq    int64  `db:"seq"`
 }
 
-// Check implements [store.Checker]. It looks for register records, cases and entries of an unknown district, private
-// values without an entry or a district, numbers without a case, and gaps in the numbering of definitions.
+// Check implements [store.Checker]. It searches the database for inconsistencies that ordinary reads would not reveal,
+// and returns a [*store.CorruptError] for the first that it finds:
+//
+//   - a case, journal entry or configuration record of an unknown district
+//   - a personal value whose journal entry or district does not exist
+//   - a case number that belongs to no case
+//   - a gap in the numbering of the stored procedure definitions
 func (s *Store) Check(ctx context.Context) error {
 	checks := []struct{ statement, column string }{
 		{sqlStrayConfigLog, "register.district_id"},
@@ -36,7 +41,8 @@ func (s *Store) Check(ctx context.Context) error {
 		}
 
 		if len(strays) > 0 {
-			// Register records and definitions have no case. Their empty id, like a malformed one, becomes uuid.Nil.
+			// Configuration records and definitions belong to no case. Their empty case ID, like a malformed ID,
+			// becomes uuid.Nil.
 			id, _ := uuid.FromBytes(strays[0].CaseID)
 			return &store.CorruptError{Case: id, Seq: strays[0].Seq, Why: sqlstore.InvalidColumn(check.column)}
 		}

@@ -10,7 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Now implements [store.Clock]. Time stands still in a copy that is opened read-only.
+// Now implements [store.Clock]. It returns the system time, or the stored time if the database has a virtual
+// (simulated) clock.
+//
+// A backup that is opened read-only shows its cases as they were when it was made. Its clock therefore stands still at
+// the time of the backup, and is reported as virtual.
 func (s *Store) Now(ctx context.Context) (now time.Time, virtual bool, err error) {
 	if isReadOnlyCopy := s.conn == nil && !s.copy.At.IsZero(); isReadOnlyCopy {
 		return s.copy.At, true, s.checkUsable(ctx)
@@ -25,7 +29,8 @@ func (s *Store) Now(ctx context.Context) (now time.Time, virtual bool, err error
 	return s.wallNow(), false, nil
 }
 
-// Advance implements [store.Clock].
+// Advance implements [store.Clock]. It moves the database's virtual (simulated) clock forward to the given time. It
+// returns [store.ErrNotVirtual] if the database uses real time.
 func (s *Store) Advance(ctx context.Context, to time.Time) error {
 	return s.write(ctx, func(t *tx) error {
 		if !s.virtual {
@@ -35,7 +40,8 @@ func (s *Store) Advance(ctx context.Context, to time.Time) error {
 	})
 }
 
-// advanceClock moves a virtual clock forward to an instant. It never moves it back.
+// advanceClock moves the database's virtual (simulated) clock forward to the given time. It does nothing if the clock
+// is already later, if the time is zero, or if the database uses real time.
 func (t *tx) advanceClock(to time.Time) error {
 	if !t.s.virtual || to.IsZero() {
 		return nil
@@ -44,8 +50,8 @@ func (t *tx) advanceClock(to time.Time) error {
 	return err
 }
 
-// makeVirtual gives a virtual clock to a database that has none. It returns ErrNotVirtual if such a database already
-// has a district.
+// makeVirtual switches the database from real time to a virtual (simulated) clock, unless it already has such a clock.
+// It returns [store.ErrNotVirtual] if the database already has a district that runs on real time.
 func (s *Store) makeVirtual(ctx context.Context) error {
 	return s.write(ctx, func(t *tx) error {
 		var now sql.NullInt64
@@ -57,7 +63,7 @@ func (s *Store) makeVirtual(ctx context.Context) error {
 			return nil
 		}
 
-		// Districts have records in real time, and a clock that can be set by hand would let their deadlines be faked.
+		// Refuse to convert a database that is in use, because anyone who can set the clock could fake its deadlines.
 		var first districtRow
 		hasDistricts, err := t.get(&first, sqlstore.SQLDirectory)
 		if err != nil {
@@ -72,10 +78,15 @@ func (s *Store) makeVirtual(ctx context.Context) error {
 	})
 }
 
-// wallNow returns the wall clock, truncated to microseconds.
+// wallNow returns the real time in UTC, truncated to the microsecond precision of stored times.
 func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Microsecond) }
 
-// moveSweeps implements [sqlstore.Dialect.MoveSweeps] in one short transaction.
+// moveSweeps postpones the next timer check of some cases in the named district. Each case has a stored time for that
+// check, its "sweep bound", which may be too early. When a check finds that a case is not due yet, moveSweeps moves the
+// bound to the time at which the case's next timer fires.
+//
+// A case is skipped if it has changed since it was read. In a read-only store, moveSweeps does nothing. It implements
+// [sqlstore.Dialect.MoveSweeps].
 func (s *Store) moveSweeps(ctx context.Context, name string, cases []sqlstore.SweptRow) error {
 	if isReadOnly := s.conn == nil; isReadOnly {
 		return nil

@@ -13,14 +13,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// MixesDistricts implements [store.Committer]. All districts share one lock, so none is slower than
-// another.
+// MixesDistricts implements [store.Committer]. It always returns true: the engine should commit several districts'
+// changes in one batch. All districts share one write lock anyway, so no district can be slower than the others.
 func (s *Store) MixesDistricts() bool { return true }
 
-// Commit implements [store.Committer]. It decides the changes in order and in one transaction, so each sees what the
-// earlier ones wrote.
+// Commit implements [store.Committer]. It writes a batch of changes to cases in one transaction, and returns one
+// outcome for each change. The changes are checked in order, so each change sees what the earlier changes wrote.
 func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
-	if len(changes) == 0 { // not worth the write lock, but an ended context is reported as for any other batch
+	if len(changes) == 0 { // skip the write lock, but still report a cancelled context
 		return nil, translate(ctx.Err())
 	}
 
@@ -42,19 +42,21 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 	return outcomes, nil
 }
 
-// batch is a commit in progress. It reads each district's row once, assigns positions from it, and
-// writes it back once.
+// batch holds the state of a transaction that commits changes to cases. It caches each district's row, so that the row
+// is read once and written back once, however many entries are added. Call [batch.decide] for each change, and
+// [batch.finish] at the end.
 type batch struct {
 	*tx
 	districts map[string]*districtRow
-	grown     []*districtRow // districts whose log grew, in order of their first change
-	latest    time.Time      // of any entry written, for the virtual clock
+	grown     []*districtRow // the districts that got new entries, in the order of their first change
+	latest    time.Time      // the time of the latest entry written; a virtual clock advances to it
 }
 
-// decide returns the outcome of one change and writes it if it wins. Replays are checked before
-// conflicts, because a replayed change expects an outdated seq. An error fails the whole batch.
+// decide checks one change to a case, and writes the change if it is valid and not based on outdated data. The outcome
+// says whether the change was written (Won), had been written before (Replayed), was outdated (Conflict) or was
+// rejected (Failed). An error fails the whole batch.
 func (b *batch) decide(change *store.Change) (store.Outcome, error) {
-	// A fault of the change itself is an outcome and not an error, so that it does not fail the others in the batch.
+	// Report an invalid change as an outcome, because an error would also fail the other changes in the batch.
 	if err := change.Check(); err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}, nil
 	}
@@ -68,8 +70,8 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 		return store.Outcome{Kind: store.Failed, Err: reason}, nil
 	}
 
-	// A caller who got no answer sends the change again. It must learn that the change has won, even if the lease or the
-	// register has moved on since, so this comes before both of those checks.
+	// Check for a retry before checking for conflicts. A caller that got no response sends the change again, and must
+	// learn that it was committed. The case, the lease and the configuration log may all have changed since then.
 	first, err := b.replay(change, district)
 	if err != nil {
 		return store.Outcome{}, err
@@ -78,14 +80,16 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 		return store.Outcome{Kind: store.Replayed, First: *first}, nil
 	}
 
-	// Background work carries the fence of its lease, which changes when another owner takes over.
-	// Fence 0 needs no lease.
+	// Only the engine instance that holds the district's lease may do background work, and such work carries the
+	// lease's fencing token. The token changes when another instance takes the lease, so reject an outdated token. A
+	// change with Fence 0 needs no lease.
 	if lostLease := change.Fence != 0 && change.Fence != district.Fence; lostLease {
 		reason := fmt.Errorf("district %q, fence %d: %w", district.Name, change.Fence, store.ErrFenced)
 		return store.Outcome{Kind: store.Failed, Err: reason}, nil
 	}
 
-	// A decision that missed an earlier register change may rest on old posts or calendars, and must be made again.
+	// If the engine missed an earlier configuration change, it may have used outdated staff or calendars. It must then
+	// decide again.
 	knewConfigLog, err := b.knewConfigLog(change, district)
 	if err != nil {
 		return store.Outcome{}, err
@@ -96,9 +100,12 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 	return b.compareAndWrite(change, district)
 }
 
-// compareAndWrite writes a change if the case is unchanged since the decision. Its results are those of decide.
+// compareAndWrite stores a change to a case, provided that the case is still as the engine read it. The outcome is
+// [store.Won] if the change was stored, and [store.Conflict] if the case has changed in the meantime. It is
+// [store.Failed] if the change opens a case and no case number is left.
 func (b *batch) compareAndWrite(change *store.Change, district *districtRow) (store.Outcome, error) {
-	// The row is written first, because its statement is the comparison. A change that loses has then written nothing.
+	// Write the case's row before its entries, because that statement also detects a conflict. A conflicting change
+	// then writes nothing.
 	var (
 		count   int64
 		written bool
@@ -110,7 +117,7 @@ func (b *batch) compareAndWrite(change *store.Change, district *districtRow) (st
 		written, err = b.updateCase(change, district)
 	}
 
-	// A full series fails only this change, and not the batch.
+	// Running out of case numbers fails only this change, not the whole batch.
 	if errors.Is(err, store.ErrFull) {
 		return store.Outcome{Kind: store.Failed, Err: err}, nil
 	}
@@ -125,14 +132,16 @@ func (b *batch) compareAndWrite(change *store.Change, district *districtRow) (st
 	return won, b.appendEntries(change, district)
 }
 
-// conflict returns the outcome of a change that was decided on an outdated case or register.
+// conflict builds the outcome for a change that was based on outdated data. The outcome tells the caller the current
+// length of the case's journal and of the district's configuration log.
 func (b *batch) conflict(change *store.Change, district *districtRow) (store.Outcome, error) {
 	var seq int64 // stays 0 if the case does not exist
 	_, err := b.get(&seq, sqlSeq, district.ID, change.Row.Case[:])
 	return store.Outcome{Kind: store.Conflict, Seq: seq, ConfigLog: district.ConfigLogSize}, err
 }
 
-// cachedDistrict returns the district as this batch has left it, or nil if it is unknown.
+// cachedDistrict returns the row of the named district, or nil if there is no such district. The row is read once per
+// batch, and includes the batch's updates so far.
 func (b *batch) cachedDistrict(name string) (*districtRow, error) {
 	if district, ok := b.districts[name]; ok {
 		return district, nil
@@ -151,7 +160,9 @@ func (b *batch) cachedDistrict(name string) (*districtRow, error) {
 	return &district, nil
 }
 
-// replay returns the entry that the change's command created earlier, or nil.
+// replay detects a change that has already been committed, as when a caller retries a command. It returns the journal
+// entry that the first attempt wrote, which has the same command ID. It returns nil if the ID is new, or if the change
+// has no command ID.
 func (b *batch) replay(change *store.Change, district *districtRow) (*store.Record, error) {
 	command := change.Command()
 	if command == uuid.Nil {
@@ -171,8 +182,12 @@ func (b *batch) replay(change *store.Change, district *districtRow) (*store.Reco
 	return &first, err
 }
 
-// knewConfigLog reports whether the decision saw the district's epoch, and every register record made
-// before its last entry. Most decisions know the whole register, which needs no query.
+// knewConfigLog reports whether the engine knew the district's configuration, such as staff and calendars, when it
+// decided on a change to a case. The engine must have read every configuration record that is dated before the change's
+// last entry. The number of records that it had read is change.ConfigLog.
+//
+// A restore from a backup begins a new "epoch". The result is always false for a change that was decided in another
+// epoch.
 func (b *batch) knewConfigLog(change *store.Change, district *districtRow) (bool, error) {
 	if !change.Epoch.Equal(district.EpochAt.Time) {
 		return false, nil
@@ -181,7 +196,7 @@ func (b *batch) knewConfigLog(change *store.Change, district *districtRow) (bool
 		return change.ConfigLog == district.ConfigLogSize, nil
 	}
 
-	// Records are in order of time, so only the first one that the decision missed needs a look.
+	// Records are in time order, so it is enough to check the first record that the engine had not read.
 	var firstMissedAt int64
 	if _, err := b.get(&firstMissedAt, sqlConfigLogAfter, district.ID, change.ConfigLog); err != nil {
 		return false, err
@@ -189,21 +204,26 @@ func (b *batch) knewConfigLog(change *store.Change, district *districtRow) (bool
 	return firstMissedAt >= change.Row.At.UnixMicro(), nil
 }
 
-// updateCase replaces the case row if the case is unchanged since the decision, and reports whether it did.
+// updateCase updates the row of an existing case, and reports whether it did. It returns false if the case has changed
+// since the engine read it. To detect this, it compares the sequence number and time of the case's last entry with
+// change.Expect and change.Since.
 func (b *batch) updateCase(change *store.Change, district *districtRow) (bool, error) {
 	args := append(caseArgs(&change.Row, district), change.Expect, change.Since.UnixMicro())
 	updated, err := b.exec(sqlUpdateCase, args...)
 	return updated == 1, err
 }
 
-// insertCase writes the row of a new case, and returns the count in its number. It reports false if the case exists.
-// Otherwise it returns ErrFull, and writes nothing, if it needs a number and the series has none left.
+// insertCase inserts the row of a new case, and assigns its case number if necessary. A number consists of a prefix
+// (the series) and a count, such as "H29.12-261201-" and 7.
+//
+// It returns the count, and whether it inserted the row. It inserts nothing if the case already exists. The error wraps
+// [store.ErrFull] if the series has no number left.
 func (b *batch) insertCase(row *store.Row, district *districtRow) (count int64, written bool, err error) {
 	series := row.Number.Series
 	count = row.Number.Count
 
-	// A child case brings its own count. The store also accepts a case without a series, which gets no number, although
-	// the engine gives a series to the cases that it opens.
+	// A child case arrives with its count, which is its index among its parent's children. A case without a series gets
+	// no number. The store allows that, although the engine always supplies a series.
 	needsCount := series != "" && count == 0
 	if needsCount {
 		var last int64
@@ -221,11 +241,11 @@ func (b *batch) insertCase(row *store.Row, district *districtRow) (count int64, 
 	if err != nil {
 		return 0, false, err
 	}
-	if inserted == 0 { // the statement does nothing if the case exists, as when another opening was first
+	if inserted == 0 { // the case already exists, perhaps because another request opened it first
 		return 0, false, nil
 	}
 
-	// Only an opening that has won uses up its count, so a series has no gaps.
+	// Use up the number only after the insert has succeeded, so that a series has no gaps.
 	if needsCount {
 		if _, err := b.exec(sqlNewNumber, district.ID, series, count, row.Case[:]); err != nil {
 			return 0, false, err
@@ -234,8 +254,9 @@ func (b *batch) insertCase(row *store.Row, district *districtRow) (count int64, 
 	return count, true, nil
 }
 
-// fullUnlessExists returns the ErrFull for an opening in a full series. It returns nil if the case exists, because
-// that opening is a conflict like any other.
+// fullUnlessExists is called when a case is to be opened, but its series of case numbers is used up. It returns an
+// error that wraps [store.ErrFull], unless the case already exists. An existing case needs no number, so the result is
+// then nil, and the caller reports an ordinary conflict.
 func (b *batch) fullUnlessExists(row *store.Row, district *districtRow) error {
 	var seq int64
 	exists, err := b.get(&seq, sqlSeq, district.ID, row.Case[:])
@@ -248,9 +269,11 @@ func (b *batch) fullUnlessExists(row *store.Row, district *districtRow) error {
 	return fmt.Errorf("series %q: %w", row.Number.Series, store.ErrFull)
 }
 
-// caseArgs returns the parameters with which both sqlNewCase and sqlUpdateCase begin.
+// caseArgs returns the first eight SQL parameters for writing a case's row. The statements sqlNewCase and sqlUpdateCase
+// share these parameters.
 func caseArgs(row *store.Row, district *districtRow) []any {
-	// A commit never sets the sweep bound before its own last entry; see [store.Timers].
+	// row.Wake is when the case's next timer fires. The sweep bound is when a background task will next check the
+	// case's timers. It equals Wake, but must not be earlier than the commit's last entry (row.At); see [store.Timers].
 	sweepBound := micros(row.Wake)
 	if sweepBound.Valid {
 		sweepBound.Int64 = max(sweepBound.Int64, row.At.UnixMicro())
@@ -262,7 +285,9 @@ func caseArgs(row *store.Row, district *districtRow) []any {
 	}
 }
 
-// appendEntries writes the entries and private values of a change that won.
+// appendEntries inserts the journal entries and personal values of a change to a case, once the change has passed all
+// checks. Each entry also gets the next position in the district's log, which lists the entries of all cases. The log's
+// new length is kept in memory, and [batch.finish] stores it once for the whole batch.
 func (b *batch) appendEntries(change *store.Change, district *districtRow) error {
 	if !slices.Contains(b.grown, district) {
 		b.grown = append(b.grown, district)
@@ -287,8 +312,8 @@ func (b *batch) appendEntries(change *store.Change, district *districtRow) error
 		}
 	}
 
-	// finish stores these two times: the first with the district, and the second as a virtual clock. Changes need not
-	// arrive in order of time, and neither value may move back.
+	// Remember the latest entry time, which finish stores in the district's row and in a virtual clock. Keep the
+	// maximum, because changes may arrive out of time order.
 	at := change.Row.At
 	if at.After(district.LastAt.Time) {
 		district.LastAt.Time = at
@@ -299,7 +324,8 @@ func (b *batch) appendEntries(change *store.Change, district *districtRow) error
 	return nil
 }
 
-// finish writes the districts back, and moves a virtual clock to the latest entry.
+// finish ends a batch by storing the updated row of each district that got new entries. If the database has a virtual
+// (simulated) clock, finish also advances the clock to the time of the latest entry.
 func (b *batch) finish() error {
 	for _, district := range b.grown {
 		if _, err := b.exec(sqlGrowLog, district.ID, district.LogSize, micros(district.LastAt.Time)); err != nil {

@@ -18,10 +18,11 @@ import (
 
 var _ store.CopyMarker = (*Store)(nil)
 
-// ErrForAudit means that a copy for auditors was opened for writing. It lacks data that an engine needs.
+// ErrForAudit is returned by [Open] when a copy that was made for auditors is opened for writing. Such a copy lacks
+// personal data and secrets that an engine needs.
 var ErrForAudit = errors.New("an audit copy is read-only")
 
-// MarkAsCopy implements [store.CopyMarker].
+// MarkAsCopy implements [store.CopyMarker]. It marks the database as a backup. The next write removes the mark.
 func (s *Store) MarkAsCopy(ctx context.Context, c store.Copy) error {
 	return s.write(ctx, func(t *tx) error {
 		_, err := t.exec(sqlMarkCopy, c.At.UnixMicro(), c.ForAudit)
@@ -29,7 +30,8 @@ func (s *Store) MarkAsCopy(ctx context.Context, c store.Copy) error {
 	})
 }
 
-// CopyInfo implements [store.CopyMarker].
+// CopyInfo implements [store.CopyMarker]. It reports whether the database is a backup, and when the backup was made.
+// The result's At is zero if the database is not a backup.
 func (s *Store) CopyInfo(ctx context.Context) (store.Copy, error) {
 	if err := s.checkUsable(ctx); err != nil {
 		return store.Copy{}, err
@@ -43,7 +45,8 @@ func (s *Store) CopyInfo(ctx context.Context) (store.Copy, error) {
 	return mark, nil
 }
 
-// readCopyMark reads a file's mark as a copy, except for the field Virtual. The mark is zero if the file is no copy.
+// readCopyMark reads the mark that [Store.MarkAsCopy] stores in a backup. It returns the zero value if the database is
+// not a backup. The result's Virtual field is not part of the stored mark, and is always false.
 func readCopyMark(ctx context.Context, db *sqlx.DB) (store.Copy, error) {
 	var row struct {
 		At    int64 `db:"at"`
@@ -59,14 +62,16 @@ func readCopyMark(ctx context.Context, db *sqlx.DB) (store.Copy, error) {
 	return store.Copy{At: time.UnixMicro(row.At).UTC(), ForAudit: row.Audit}, nil
 }
 
-// WriteAtomically creates a database file completely or not at all. fill gets an empty database in
-// a temporary folder next to config.Path. Once that is on disk, check gets it read-only, and then it is
-// renamed to config.Path.
+// WriteAtomically creates a backup file at config.Path, such that a failure or crash never leaves a partial file there.
+// The fill callback populates an empty database in a temporary folder. That database is then reopened read-only, and
+// the check callback verifies it. If both succeed, the database is moved to config.Path.
 //
-// A file that exists when the call begins is replaced only if it is a copy, and not if it is a full copy and the new
-// one is for audit. Otherwise the error is fs.ErrExist.
+// If config.Path already holds anything other than a backup, the error wraps [fs.ErrExist]. Set forAudit if the new
+// file is a copy for auditors, which has no personal data. Such a copy may not replace a full backup either. The
+// existing file is checked only when the call begins.
 //
-// It also removes the temporary folders next to config.Path that are more than a day old.
+// WriteAtomically also removes the temporary folders that interrupted calls left next to config.Path more than a day
+// ago.
 func WriteAtomically(ctx context.Context, config Config, forAudit bool, fill, check func(*Store) error) error {
 	config = config.withDefaults()
 	target := config.Path
@@ -74,13 +79,13 @@ func WriteAtomically(ctx context.Context, config Config, forAudit bool, fill, ch
 		return fmt.Errorf("write %s: %w", target, err)
 	}
 
-	// The draft, which is the database in such a folder, may hold personal values, and a killed process leaves it
-	// behind, hidden. A failure to remove it fails this call, before anything is written, and so does not go unnoticed.
+	// A killed process leaves its unfinished database (the draft) in a hidden folder, and the draft may hold personal
+	// data. Fail if such a folder cannot be removed, so that somebody notices.
 	if err := removeOldDrafts(filepath.Dir(target), config.Now()); err != nil {
 		return fmt.Errorf("write %s: %w", target, err)
 	}
 
-	// The draft gets a folder, because SQLite creates further files next to it.
+	// Put the draft in its own folder, because SQLite creates further files next to a database.
 	draftFolder, err := os.MkdirTemp(filepath.Dir(target), draftPattern)
 	if err != nil {
 		return fmt.Errorf("write %s: %w", target, err)
@@ -94,9 +99,11 @@ func WriteAtomically(ctx context.Context, config Config, forAudit bool, fill, ch
 	return errors.Join(err, os.RemoveAll(draftFolder))
 }
 
-// writeDraft creates the database at config.Path with fill, flushes it, and then has SQLite and check verify it.
+// writeDraft creates and verifies the temporary database for [WriteAtomically]. It creates a database at config.Path,
+// lets the fill callback populate it, and flushes the file to disk. It then reopens the file read-only, runs SQLite's
+// integrity check, and lets the check callback verify the contents.
 func writeDraft(ctx context.Context, config Config, fill, check func(*Store) error) error {
-	// A draft is useless after a crash, so one flush at the end replaces those of its commits.
+	// Flush once at the end instead of at each commit, because the draft is useless after a crash anyway.
 	config.Mode = Create
 	config.draft = true
 	if err := withStore(ctx, config, fill); err != nil {
@@ -116,7 +123,7 @@ func writeDraft(ctx context.Context, config Config, fill, check func(*Store) err
 	})
 }
 
-// renameDurably renames a file, and flushes the folder that has its new name.
+// renameDurably renames a file and flushes the destination folder to disk, so that the new name survives a power loss.
 func renameDurably(from, to string) error {
 	if err := os.Rename(from, to); err != nil {
 		return err
@@ -127,10 +134,11 @@ func renameDurably(from, to string) error {
 	return syncFile(filepath.Dir(to), os.O_RDONLY)
 }
 
-// draftPattern names the temporary folders of WriteAtomically.
+// draftPattern is the name pattern of the temporary folders that [WriteAtomically] creates.
 const draftPattern = ".motcua-*"
 
-// removeOldDrafts removes the folders of killed processes. After a day none is still in use.
+// removeOldDrafts deletes the temporary folders that [WriteAtomically] left in folder when its process was killed. It
+// deletes only those that are more than a day old, because a newer folder may still be in use.
 func removeOldDrafts(folder string, now time.Time) error {
 	names, err := fs.Glob(os.DirFS(folder), draftPattern)
 	for _, name := range names {
@@ -147,7 +155,6 @@ func removeOldDrafts(folder string, now time.Time) error {
 	return err
 }
 
-// withStore opens a store, calls do, and closes the store.
 func withStore(ctx context.Context, config Config, do func(*Store) error) error {
 	s, err := Open(ctx, config)
 	if err != nil {
@@ -156,9 +163,13 @@ func withStore(ctx context.Context, config Config, do func(*Store) error) error 
 	return errors.Join(do(s), s.Close())
 }
 
-// checkReplaceable returns an error if a file at config.Path must not be replaced by a copy.
+// checkReplaceable keeps a new backup from overwriting a file that must be kept. It returns nil if config.Path is free
+// or holds an earlier backup. Otherwise the error wraps [fs.ErrExist].
+//
+// Set forAudit if the new file is a copy for auditors. Such a copy lacks data, so it may replace only another copy for
+// auditors, and never a full backup.
 func checkReplaceable(ctx context.Context, config Config, forAudit bool) error {
-	// Any other failure of Lstat does not show that the path is free, so it is examined below like an existing file.
+	// If Lstat fails for another reason, the file may still exist, so go on and examine it.
 	if _, err := os.Lstat(config.Path); errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -171,11 +182,11 @@ func checkReplaceable(ctx context.Context, config Config, forAudit bool) error {
 		return err
 	})
 	if err != nil {
-		return errKeep // a file that cannot be read may be anything
+		return errKeep // an unreadable file could be anything, so keep it
 	}
 
-	// A mistyped path must not destroy a live database. Nor may a copy for auditors, from which no engine can run,
-	// take the place of a backup.
+	// A mistyped path must not destroy a live database. A copy for auditors must not replace a full backup either,
+	// because no engine can run from such a copy.
 	isOriginal := mark.At.IsZero()
 	wouldLoseFullCopy := forAudit && !mark.ForAudit
 	if isOriginal || wouldLoseFullCopy {
@@ -184,7 +195,8 @@ func checkReplaceable(ctx context.Context, config Config, forAudit bool) error {
 	return nil
 }
 
-// checkIntegrity has SQLite verify the whole file.
+// checkIntegrity runs SQLite's quick_check on the whole file. The error wraps [store.ErrCorrupt] if the file is
+// damaged.
 func (s *Store) checkIntegrity(ctx context.Context) error {
 	var verdict string
 	if err := s.get(ctx, &verdict, "pragma quick_check(1)"); err != nil {
@@ -197,7 +209,7 @@ func (s *Store) checkIntegrity(ctx context.Context) error {
 	return nil
 }
 
-// syncFile flushes a file, or a folder's entries, to disk.
+// syncFile flushes the named file or folder to disk. The flag is passed to [os.OpenFile].
 func syncFile(name string, flag int) error {
 	f, err := os.OpenFile(name, flag, 0)
 	if err != nil {

@@ -11,25 +11,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ErrDamaged is the [ErrDisplaced] of every write after the file has failed the check of [Store.WatchFile]. Such a file
-// is not rescued, because the copy could lack rows without saying so.
+// ErrDamaged means that [Store.WatchFile] has found the database file corrupt. All further writes fail with this error,
+// which wraps [ErrDisplaced]. [Store.Rescue] does not copy a damaged file, because the copy could silently lack rows.
 var ErrDamaged = fmt.Errorf("%w, or is damaged", errOverwritten)
 
-// The file is checked every checkInterval, and never twice within checkRest.
+// [Store.WatchFile] checks the file every checkInterval, or sooner if a statement reports corruption. It waits at least
+// checkRest between two checks.
 const (
 	checkInterval = 24 * time.Hour
 	checkRest     = time.Minute
 )
 
-// WatchFile has SQLite check the structure of the file: at once, every day, and when the failure of a statement has
-// raised a suspicion of damage. If a check finds damage, the store refuses all further writes, and WatchFile returns
-// [ErrDamaged]. Otherwise it returns nil when ctx ends. Reads go on as far as the damage allows. Finding altered
-// entries is the task of an audit.
+// WatchFile monitors the database file for corruption until ctx ends, and then returns nil. A server runs it in a
+// goroutine. It runs SQLite's structural check immediately, once a day, and whenever a statement reports corruption.
+//
+// If a check finds damage, WatchFile returns [ErrDamaged], and all further writes fail. Reads continue as far as the
+// damage allows. WatchFile does not detect altered journal entries; an audit does that.
 func (s *Store) WatchFile(ctx context.Context) error {
 	var lastPassed time.Time
 	for ctx.Err() == nil {
-		// Looking at the flag is cheap, so it is done every second. A check reads the whole file, so a longer rest
-		// follows it, however many statements meet damage.
+		// Poll isSuspect every second, which is cheap. Pause longer after a check, because a check reads the whole
+		// file, and failing statements would otherwise trigger checks continuously.
 		pause := time.Second
 		hasMetDamage := s.isSuspect.Swap(false)
 		if hasMetDamage || time.Since(lastPassed) >= checkInterval {
@@ -37,7 +39,7 @@ func (s *Store) WatchFile(ctx context.Context) error {
 			case errors.Is(err, ErrDamaged):
 				return err
 			case err != nil:
-				// The check gave no verdict, as when the file has been moved, so it is due again after the rest.
+				// The check could not be completed, for example because the file was moved. Try again after the pause.
 				lastPassed = time.Time{}
 			default:
 				lastPassed = time.Now()
@@ -53,9 +55,11 @@ func (s *Store) WatchFile(ctx context.Context) error {
 	return nil
 }
 
-// checkFile checks the file, and stops all writes if it is damaged.
+// checkFile checks the database file for corruption once. If the file is damaged, checkFile returns [ErrDamaged] and
+// makes all further writes fail. Any other error means that the check could not be completed.
 func (s *Store) checkFile(ctx context.Context) error {
-	// The check opens the path anew, and another file must not be opened beside this one's -wal.
+	// Make sure first that the file has not been replaced. The check opens the path again, and SQLite must not pair a
+	// different database with this database's -wal file.
 	if err := s.checkWritable(ctx); err != nil {
 		return err
 	}
@@ -68,7 +72,8 @@ func (s *Store) checkFile(ctx context.Context) error {
 	return s.refuseWrites(ctx, fmt.Errorf("%w: %s", ErrDamaged, err.Error()))
 }
 
-// checkWritable returns the error that a write would get before it begins, or nil.
+// checkWritable returns an error if the store cannot accept writes. For example, the store may be closed or read-only,
+// or its file may have been moved or found damaged.
 func (s *Store) checkWritable(ctx context.Context) error {
 	release, err := s.lockWriter(ctx)
 	if err != nil {
@@ -78,8 +83,9 @@ func (s *Store) checkWritable(ctx context.Context) error {
 	return s.place.check()
 }
 
-// refuseWrites makes all further writes fail with damage, and returns it. If writes fail already, it keeps and returns
-// that error instead.
+// refuseWrites disables writing after the file has been found corrupt. All further writes fail with the given error,
+// which refuseWrites also returns. If writes already fail for another reason, refuseWrites returns that earlier error
+// instead.
 func (s *Store) refuseWrites(ctx context.Context, damage error) error {
 	release, err := s.lockWriter(ctx)
 	if err != nil {
@@ -94,7 +100,8 @@ func (s *Store) refuseWrites(ctx context.Context, damage error) error {
 	return damage
 }
 
-// observe translates the error of a statement, and asks for a check of the file if the statement met damage.
+// observe converts the error from an SQL statement to an error of package store. If SQLite reported corruption, observe
+// also sets s.isSuspect, so that [Store.WatchFile] checks the whole file.
 func (s *Store) observe(err error) error {
 	if code := primaryCode(err); code == lib.SQLITE_CORRUPT || code == lib.SQLITE_NOTADB {
 		s.isSuspect.Store(true)
@@ -102,7 +109,8 @@ func (s *Store) observe(err error) error {
 	return translate(err)
 }
 
-// quickCheck has SQLite verify the whole file, on a new connection whose cache is empty.
+// quickCheck runs SQLite's quick_check on the whole file. It uses a new connection, so that cached pages cannot hide
+// damage on the disk.
 func (s *Store) quickCheck(ctx context.Context) error {
 	db, err := connect(ctx, Config{Path: s.path}.withDefaults(), true)
 	if err != nil {

@@ -12,16 +12,21 @@ import (
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 )
 
-// applicationID spells "mtcu", and marks a file as ours.
+// applicationID marks an SQLite file as a motcua database. It is "mtcu" in ASCII.
 const applicationID = 0x6d746375
 
-// sharedEdition is the schema edition that the third migration gives a file, so that 0.4.0 and 0.5.0 refuse it.
+// sharedEdition is the value of SQLite's user_version after the third migration. Releases 0.4.0 and 0.5.0 do not know
+// this value, and so refuse to open the file.
 const sharedEdition = 17
 
-// header is what the first migration writes to the header of a file. It is zero until then.
+// header holds the two values in the SQLite file header that identify a motcua database. The application field is
+// SQLite's application_id. The edition field is user_version, which changes when older releases must refuse the file.
+// Both are zero until the first migration has run.
 type header struct{ application, edition int64 }
 
-// readHeader reads the id first. Another process may be creating the file, and if its id is there, so is its edition.
+// readHeader reads application_id and user_version from a database's header. The order matters, because another process
+// may be creating the file. That process commits both values together, so if application_id is set, the later read sees
+// user_version too.
 func readHeader(ctx context.Context, db *sqlx.DB) (head header, err error) {
 	if err := db.GetContext(ctx, &head.application, "pragma application_id"); err != nil {
 		return header{}, err
@@ -32,7 +37,9 @@ func readHeader(ctx context.Context, db *sqlx.DB) (head header, err error) {
 	return head, nil
 }
 
-// checkEdition returns ErrEdition for a file that is ours, but of another schema edition.
+// checkEdition returns [store.ErrEdition] if the header's edition (SQLite's user_version) shows that an incompatible
+// release of this software wrote the database. It returns nil for another program's database, which [probe] rejects
+// separately.
 func (h header) checkEdition() error {
 	if h.application != applicationID || h.edition == sharedEdition {
 		return nil
@@ -40,24 +47,28 @@ func (h header) checkEdition() error {
 	return sqlstore.CheckEdition(h.edition)
 }
 
-// checkEditionUntouched refuses a file of another schema edition before an ordinary connection is made. Even one that
-// only reads leaves a -wal and a -shm behind, and one that may write rolls back a -journal.
+// checkEditionUntouched returns [store.ErrEdition] if the database at config.Path was written by an incompatible
+// release of this software. It reads the file's header without changing anything on disk. [Open] calls it first, so
+// that a refused database stays exactly as it was. An ordinary connection would leave -wal and -shm files behind, or
+// roll back a -journal file.
 //
-// It reads without locks, which can fail while another process writes. So it ignores all failures, and [probe] checks
-// the edition again.
+// The header is read without locks, which can fail while another process writes. All read failures are therefore
+// ignored, and [probe] repeats the check later.
 func checkEditionUntouched(ctx context.Context, config Config) error {
 	config.readMode = immutable
 	head, err := peekAtHeader(ctx, config)
 	if err != nil {
 		return nil
 	}
-	// The file's own header settles the matter if it has an id. If it has none, a lone -wal may hold it. Any other -wal
-	// is empty or has its -shm already, and is left to probe.
+	// A new database has no application ID in its main file until SQLite merges the write-ahead log (-wal) into it. So
+	// look into the -wal if the ID is missing, but only if the log's index (-shm) is missing too, as after the files
+	// were copied. With any other -wal, leave the check to probe.
 	if head.application != 0 || !hasLoneWAL(config.Path) {
 		return head.checkEdition()
 	}
 
-	// Until the first checkpoint, the header is only in the -wal. SQLite needs a -shm to read that, so it gets a copy.
+	// Until the first WAL checkpoint, the header exists only in the -wal. SQLite must create a -shm to read the -wal,
+	// so let it work on a temporary copy.
 	tempDir, err := copyToTemp(config.Path)
 	if err != nil {
 		return nil
@@ -73,8 +84,8 @@ func checkEditionUntouched(ctx context.Context, config Config) error {
 	return head.checkEdition()
 }
 
-// peekAtHeader reads the header on a connection of its own. To read the bytes directly would drop the locks that other
-// connections of this process hold on the file.
+// peekAtHeader reads the header of the database at c.Path through a temporary SQLite connection. It must not read the
+// file directly, because closing the file would release the locks that this process's other connections hold on it.
 func peekAtHeader(ctx context.Context, c Config) (header, error) {
 	db, err := connect(ctx, c, true)
 	if err != nil {
@@ -84,8 +95,8 @@ func peekAtHeader(ctx context.Context, c Config) (header, error) {
 	return readHeader(ctx, db)
 }
 
-// hasLoneWAL reports whether a file has commits in a -wal, but no -shm. Somebody has then copied the two, and no
-// process has the file open.
+// hasLoneWAL reports whether the database at path has a non-empty -wal file but no -shm file. This means that somebody
+// has copied the database and its -wal, and that no process has the copy open.
 func hasLoneWAL(path string) bool {
 	wal, err := os.Stat(path + "-wal")
 	if err != nil {

@@ -15,15 +15,19 @@ import (
 
 var _ store.Joiner = (*Store)(nil)
 
-// CheckJoin implements [store.Joiner].
+// CheckJoin implements [store.Joiner]. It always returns nil, because this store always supports [Store.CommitWith].
 func (s *Store) CheckJoin() error { return nil }
 
-// errNotWon rolls back the transaction of a change that has not won.
+// errNotWon makes [Store.CommitWith] roll back its transaction when the change to the case is not written, as after a
+// conflict. Callers never see this error.
 var errNotWon = errors.New("the change was not committed")
 
-// CommitWith implements [store.Joiner]. No other write to the file can go ahead while first runs, until it times out or
-// ctx ends. The program's tables must be in this file, and must be created after the store has created it. A backup
-// does not include them.
+// CommitWith implements [store.Joiner]. It lets an application commit its own SQL statements atomically with a change
+// to a case. The parameter named first is a callback that runs those statements. CommitWith then writes the change in
+// the same transaction. All other writes wait until the callback returns or times out, or ctx ends.
+//
+// The application's tables must be in the store's file, and must be created after [Open] has created the file. The
+// engine's backups do not include these tables.
 func (s *Store) CommitWith(
 	ctx context.Context, change store.Change, first func(context.Context, *sql.Tx) error,
 ) (store.Outcome, error) {
@@ -31,11 +35,11 @@ func (s *Store) CommitWith(
 	if err != nil {
 		return store.Outcome{}, err
 	}
-	release := sync.OnceFunc(unlock) // a timeout of first releases the lock early
+	release := sync.OnceFunc(unlock) // runOrAbort may release the lock early
 	defer release()
 
-	// database/sql rolls a transaction back when its context ends. As in write, ctx must not do that to one that has
-	// begun. From here on, ctx can abort it only through runOrAbort, before the change is decided.
+	// Do not pass ctx to the transaction, because database/sql would roll back as soon as ctx ends. Cancellation can
+	// then abort the transaction only through runOrAbort, before the change is checked.
 	var outcome store.Outcome
 	err = s.transact(context.WithoutCancel(ctx), func(t *tx, sqlTx *sql.Tx) (err error) {
 		if err := runOrAbort(ctx, sqlTx, first, release); err != nil {
@@ -48,38 +52,40 @@ func (s *Store) CommitWith(
 			return err
 		}
 		if outcome.Kind != store.Won {
-			return errNotWon // rolls back what first has written
+			return errNotWon // roll back the application's writes too
 		}
 		return b.finish()
 	})
 
 	switch {
-	case errors.Is(err, errNotWon): // it only served to roll back; the outcome tells the caller what happened
+	case errors.Is(err, errNotWon): // not a failure; the outcome tells the caller what happened
 		err = nil
 	case outcome.Kind == store.Won && hasCode(err, lib.SQLITE_CONSTRAINT_FOREIGNKEY):
-		// The change had won, so it was the commit that failed, on a deferred constraint. Only a program's tables have
-		// those, so the program is blamed; translate would report a corrupt database.
+		// The change was accepted, so the commit itself must have violated a deferred constraint. Only the
+		// application's tables have such constraints. Report the application's error here, because translate would
+		// report a corrupt database.
 		err = sqlstore.Unusable(err)
 	}
 	return sqlstore.JoinedOutcome(outcome, err, translate)
 }
 
-// runOrAbort runs the function of CommitWith. If that fails, panics or runs out of time, runOrAbort rolls sqlTx back
-// and calls release. On a timeout it does so while the function is still running, so that other writers can go on.
+// runOrAbort runs the callback that an application passed to [Store.CommitWith], inside the given transaction. If the
+// callback fails, panics or times out, runOrAbort rolls the transaction back and frees the write lock by calling
+// release. After a timeout it does so without waiting for the callback to return, so that other writers can proceed.
 func runOrAbort(ctx context.Context, sqlTx *sql.Tx, first func(context.Context, *sql.Tx) error, release func()) error {
 	abort := sync.OnceFunc(func() {
-		_ = sqlTx.Rollback() // the function may have ended the transaction itself; the cause of the abort is reported
+		_ = sqlTx.Rollback() // ignore the error: the callback may have ended the transaction itself
 		release()
 	})
 	succeeded := false
 	defer func() {
 		if !succeeded {
-			abort() // waits for a rollback that is in progress
+			abort() // if a timeout has already started the abort, this waits for it
 		}
 	}()
 
-	// RunProgram releases a savepoint after the function. If a statement of the function has ended the transaction or
-	// the savepoint, that fails with SQLITE_ERROR, which is the program's fault and not the database's.
+	// RunProgram wraps the callback in a savepoint. If the callback has ended the transaction or the savepoint,
+	// releasing the savepoint fails with SQLITE_ERROR. That is the application's mistake, not a database failure.
 	isDatabaseFailure := func(err error) bool { return !hasCode(err, lib.SQLITE_ERROR) }
 	if err := sqlstore.RunProgram(ctx, sqlTx, first, "", isDatabaseFailure, abort); err != nil {
 		return err
@@ -88,7 +94,7 @@ func runOrAbort(ctx context.Context, sqlTx *sql.Tx, first func(context.Context, 
 	return nil
 }
 
-// hasCode reports whether err is an error of SQLite with an extended result code.
+// hasCode reports whether err wraps an SQLite error whose extended result code equals code.
 func hasCode(err error, code int) bool {
 	sqliteErr, ok := errors.AsType[*sqlite.Error](err)
 	return ok && sqliteErr.Code() == code

@@ -20,15 +20,17 @@ import (
 var migrations embed.FS
 
 const (
-	// versionTable has a row for each applied migration, in the files of every release.
+	// versionTable has one row for each migration that has been applied. The databases of all releases have this table.
 	versionTable = "compatibility"
-	// gooseTable is the default table of goose, which a program may use for migrations of its own. Releases 0.4.0
-	// and 0.5.0 recorded theirs there too, up to lastGooseVersion.
+	// gooseTable is the default table of the migration tool goose, which an application that shares the file may use.
+	// Releases 0.4.0 and 0.5.0 also recorded their migrations there, up to lastGooseVersion.
 	gooseTable       = "goose_db_version"
 	lastGooseVersion = 2
 )
 
-// The triggers of the third migration call this function, so that releases which lack it cannot write.
+// A server older than release 0.6.0 must not write to a database that has been upgraded. The third migration therefore
+// adds triggers that call an SQL function which older releases lack, so that their writes fail. Register that function
+// here. It only has to exist.
 func init() {
 	doNothing := func(*sqlite.FunctionContext, []driver.Value) (driver.Value, error) { return nil, nil }
 	sqlite.MustRegisterScalarFunction("requires_motcua_0_6", 0, doNothing)
@@ -36,7 +38,8 @@ func init() {
 
 var _ store.Versioned = (*Store)(nil)
 
-// CheckVersion implements [store.Versioned].
+// CheckVersion implements [store.Versioned]. It returns [store.ErrNewer] if a newer release of motcua has migrated the
+// database.
 func (s *Store) CheckVersion(ctx context.Context) error {
 	var applied int64
 	if err := s.get(ctx, &applied, sqlVersion); err != nil {
@@ -45,7 +48,8 @@ func (s *Store) CheckVersion(ctx context.Context) error {
 	return sqlstore.CheckVersion(applied, s.version)
 }
 
-// checkVersion is [Store.CheckVersion] within a transaction. Nobody can migrate the file until that has ended.
+// checkVersion returns [store.ErrNewer] if a newer release of motcua has migrated the database. The result stays valid
+// until the transaction ends, because no other process can migrate the file before then.
 func (t *tx) checkVersion() error {
 	var applied int64
 	if _, err := t.get(&applied, sqlVersion); err != nil {
@@ -54,10 +58,11 @@ func (t *tx) checkVersion() error {
 	return sqlstore.CheckVersion(applied, t.s.version)
 }
 
-// migrate applies the pending migrations. It retries while the file is locked, because SQLite keeps no queue of
-// writers, and a busy server may take the lock again and again.
+// migrate applies all pending schema migrations, and reports whether it upgraded an existing schema. It returns false
+// if the database was new or already up to date.
 //
-// It reports whether it upgraded an existing schema, as opposed to creating one or finding it up to date.
+// It makes several attempts if the file is locked. SQLite does not queue writers, so a busy server can take the lock
+// repeatedly.
 func migrate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (upgraded bool, err error) {
 	const attempts = 5
 	for range attempts {
@@ -69,7 +74,8 @@ func migrate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (upgra
 	return upgraded, err
 }
 
-// migrateTo applies the pending migrations up to a version, all or none of them. Its result is that of migrate.
+// migrateTo applies the pending schema migrations up to and including the target version, in one transaction. It
+// reports whether it upgraded an existing schema. It returns false if the database was new or had nothing to apply.
 func migrateTo(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB, target int64) (upgraded bool, err error) {
 	sqlTx, err := db.BeginTxx(ctx, nil)
 	if err != nil {
@@ -77,7 +83,7 @@ func migrateTo(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB, targ
 	}
 	defer func() { _ = sqlTx.Rollback() }() // a no-op after Commit
 
-	// The version is read under the lock, because another process may have migrated meanwhile.
+	// Read the version inside the transaction, because another process may have just migrated the file.
 	var tables []string
 	if err := sqlTx.SelectContext(ctx, &tables, sqlTables); err != nil {
 		return false, err
@@ -89,7 +95,9 @@ func migrateTo(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB, targ
 		}
 	}
 
-	// goose would take the rows of an older release for the program's own first migrations, and skip those.
+	// Older releases recorded their migrations in the table of the migration tool goose. Delete those rows, because an
+	// application that shares the file may use goose too. It would mistake the rows for its own first migrations, and
+	// skip those.
 	if applied <= lastGooseVersion && slices.Contains(tables, gooseTable) {
 		if _, err := sqlTx.ExecContext(ctx, sqlLeaveGoose, applied); err != nil {
 			return false, err
@@ -107,7 +115,8 @@ func migrateTo(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB, targ
 	return 0 < applied && applied < target, nil
 }
 
-// applyMigration runs one migration, and records it unless it has done so itself.
+// applyMigration runs the SQL file of one schema migration, and records that its version has been applied. Versions are
+// numbered from 1. A migration file may record its own version, and that record is then kept.
 func applyMigration(ctx context.Context, sqlTx *sqlx.Tx, steps sqlstore.Migrations, version int64) error {
 	statements, err := fs.ReadFile(steps, steps.Files()[version-1])
 	if err != nil {

@@ -20,41 +20,44 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Mode says what Open may do to the file.
+// Mode says whether [Open] may create or change the database file.
 type Mode uint8
 
 const (
-	// Existing opens a database and applies pending migrations. A missing file is ErrMissing.
+	// Existing opens a database for reading and writing, and applies pending migrations. Open returns
+	// [store.ErrMissing] if the file does not exist.
 	Existing Mode = iota
-	// Create is like Existing, but creates a missing file.
+	// Create is like Existing, but creates the file if it does not exist.
 	Create
-	// ReadOnly opens a database without changing a byte of it or leaving files next to it, and
-	// works in a read-only folder. A file whose first migration was interrupted is ErrMissing. One
-	// with pending migrations is ErrOlder, unless readers need none of them.
+	// ReadOnly opens a database without changing it or leaving files next to it, and works even in a read-only folder.
+	// Open returns [store.ErrOlder] if reading requires a migration that has not been applied. It returns
+	// [store.ErrMissing] if the file has no tables yet, because its creation was interrupted.
 	ReadOnly
 )
 
-// Config says which file to open and how. Only Path is required.
+// Config tells [Open] which database file to open and how. Only Path is required.
 type Config struct {
-	// Path is the file. It is never a URI and never ":memory:".
+	// Path is the file's path. It is never interpreted as a URI or as ":memory:".
 	Path string
 	// Mode says whether the file may be created or changed. The default is Existing.
 	Mode Mode
-	// Virtual gives the database a virtual clock. Open fails with ErrNotVirtual if the database
-	// already has districts on a real clock. A database keeps its virtual clock even if this is
-	// false.
+	// Virtual gives the database a virtual clock, which lets tests and simulations control the time. Open returns
+	// [store.ErrNotVirtual] if the database already has districts that run on real time. A database that has a virtual
+	// clock keeps it even if Virtual is false.
 	Virtual bool
-	// RemoveExternalCases confirms that the upgrade of a database of 0.4.0 may remove its external cases, with their
-	// personal data. Without it, Open leaves such a database unchanged, and returns a [*store.ExternalCasesError].
+	// RemoveExternalCases is needed to upgrade some databases of release 0.4.0. That release could import cases from
+	// other systems, and the upgrade deletes such cases with their personal data. Set this field to confirm the
+	// deletion. Otherwise Open leaves a database with such cases unchanged, and returns a [*store.ExternalCasesError].
 	RemoveExternalCases bool
-	// Busy is how long a write waits for another process before it fails with ErrUnavailable; 0
-	// means 5 s.
+	// Busy is how long a write waits for another process's lock before it fails with [store.ErrUnavailable]. The
+	// default is 5 seconds.
 	Busy time.Duration
-	// Now is the wall clock, for leases and for a real [Store.Now]; nil means time.Now.
+	// Now returns the real time. The store uses it for leases and, unless the clock is virtual, for [Store.Now]. The
+	// default is [time.Now].
 	Now func() time.Time
 
-	readMode   string // SQLite's mode for reading connections; see chooseReadMode
-	draft      bool   // trades durability for speed; see WriteAtomically
+	readMode   string // how read connections open the file; see chooseReadMode
+	draft      bool   // do not flush commits to disk; set by writeDraft
 	migrations sqlstore.Migrations
 }
 
@@ -72,16 +75,20 @@ func (c Config) withDefaults() Config {
 	return c
 }
 
-// readConns is the size of the pool of reading connections.
+// readConns is the maximum number of read connections.
 const readConns = 4
 
-// Open opens a database file. It returns
+// Open opens the motcua database at config.Path, and applies pending schema migrations unless config.Mode is
+// [ReadOnly]. The caller must close the store.
 //
-//   - ErrMissing if there is none and Mode is not Create;
-//   - ErrForeign if it belongs to another program, and ErrNewer if to a newer motcua;
-//   - ErrEdition if it belongs to an incompatible release, and then neither it nor its -wal is changed;
-//   - ErrCorrupt if it is damaged or not a database;
-//   - ErrUnavailable if it cannot be opened.
+// The most common errors are:
+//
+//   - [store.ErrMissing] if the file does not exist and the mode is not [Create]
+//   - [store.ErrForeign] if the file belongs to another program
+//   - [store.ErrNewer] if a newer release of motcua has migrated the file
+//   - [store.ErrEdition] if the file comes from an incompatible release; the file and its -wal are left unchanged
+//   - [store.ErrCorrupt] if the file is damaged or is not a database
+//   - [store.ErrUnavailable] if the file cannot be opened
 func Open(ctx context.Context, config Config) (*Store, error) {
 	config = config.withDefaults()
 	s, err := open(ctx, config)
@@ -91,16 +98,18 @@ func Open(ctx context.Context, config Config) (*Store, error) {
 	return s, nil
 }
 
-// WasUpgraded reports whether [Open] migrated the database from the schema of an older release. Servers of that release
-// can no longer write, and must be restarted with this one. It is false for a database that Open has created.
+// WasUpgraded reports whether [Open] migrated the database from the schema of an older release. Any server that still
+// runs the older release can then no longer write, and must be restarted with this release. WasUpgraded returns false
+// if Open created the database.
 func (s *Store) WasUpgraded() bool { return s.wasUpgraded }
 
+// open does the work of [Open], which wraps the error.
 func open(ctx context.Context, config Config) (*Store, error) {
 	if err := checkEditionUntouched(ctx, config); err != nil {
 		return nil, err
 	}
 
-	// A reader must leave no trace next to the file, and for that may have to read a temporary copy.
+	// A read-only store must leave no files next to the database, so it may have to read a temporary copy.
 	var tempDir string
 	if config.Mode == ReadOnly {
 		var err error
@@ -110,12 +119,12 @@ func open(ctx context.Context, config Config) (*Store, error) {
 		}
 	}
 
-	// The file is inspected before a writer connects, which would switch even another program's file to WAL mode.
+	// Inspect the file before connecting the writer, which would switch even another program's file to WAL mode.
 	upToDate, err := probe(ctx, config)
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(tempDir))
 	}
-	// For a reader, a file is out of date only if no migration has been applied yet, and a reader cannot apply one.
+	// In read-only mode, upToDate is false only if no migration at all has been applied.
 	if !upToDate && config.Mode == ReadOnly {
 		err := fmt.Errorf("%w: the file exists but has no tables yet", store.ErrMissing)
 		return nil, errors.Join(err, os.RemoveAll(tempDir))
@@ -128,7 +137,7 @@ func open(ctx context.Context, config Config) (*Store, error) {
 	if config.Mode != ReadOnly {
 		makePrivate(config.Path)
 		s.writer, err = connect(ctx, config, false)
-		if err != nil { // only a reader has a tempDir to remove
+		if err != nil { // tempDir needs no cleanup, because only read-only mode sets it
 			return nil, err
 		}
 		s.writer.SetMaxOpenConns(1)
@@ -141,7 +150,8 @@ func open(ctx context.Context, config Config) (*Store, error) {
 	return s, nil
 }
 
-// newStore returns a store without connections.
+// newStore returns a Store for the given path, without opening the file. The caller must set up the connections. The
+// wall function returns the real time.
 func newStore(path string, wall func() time.Time) *Store {
 	s := &Store{
 		path:      path,
@@ -170,10 +180,11 @@ func newStore(path string, wall func() time.Time) *Store {
 	return s
 }
 
-// prepare brings the schema up to date, opens the connections, and reads whether the file has a virtual clock and
-// whether it is a copy.
+// prepare completes a Store that is being opened. It migrates the schema unless upToDate is true, and sets up the
+// connections for writing and reading. It then caches whether the database has a virtual (simulated) clock, and whether
+// it is a backup.
 func (s *Store) prepare(ctx context.Context, config Config, upToDate bool) (err error) {
-	if !upToDate { // open has refused a reader in this state, so there is a writer
+	if !upToDate { // s.writer is set, because open rejects an outdated schema in read-only mode
 		s.wasUpgraded, err = migrate(ctx, config.migrations, s.writer)
 		if err != nil {
 			return err
@@ -206,8 +217,9 @@ func (s *Store) prepare(ctx context.Context, config Config, upToDate bool) (err 
 	return err
 }
 
-// prepareWriter takes the writer's only connection for good, so migrations must have run before. It also creates the
-// virtual clock if config asks for one.
+// prepareWriter reserves the only write connection as s.conn until the store is closed. Migrations must already have
+// run, because they need that connection too. If config.Virtual is set, prepareWriter also gives the database a virtual
+// (simulated) clock.
 func (s *Store) prepareWriter(ctx context.Context, config Config) (err error) {
 	s.conn, err = s.writer.Connx(ctx)
 	if err != nil {
@@ -217,7 +229,8 @@ func (s *Store) prepareWriter(ctx context.Context, config Config) (err error) {
 		return err
 	}
 
-	if config.RemoveExternalCases { // the migration has deleted personal data, of which SQLite may have left copies
+	// The upgrade may have deleted imported cases, so clear the traces of their personal data.
+	if config.RemoveExternalCases {
 		if err := s.write(ctx, func(t *tx) error { return t.clearGaps(itemPages) }); err != nil {
 			return err
 		}
@@ -232,8 +245,8 @@ func (s *Store) prepareWriter(ctx context.Context, config Config) (err error) {
 	return nil
 }
 
-// probe fails for a file that must not be opened, such as another program's, and otherwise reports whether its schema
-// is up to date. For a reader, so is a schema that lacks only migrations which readers do not need.
+// probe inspects the database file before the store opens it, and reports whether the schema is up to date. It returns
+// an error if the file must not be opened, for example because it belongs to another program.
 func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 	info, err := os.Stat(config.Path)
 	switch {
@@ -245,12 +258,12 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 		return false, fmt.Errorf("%w: %w", store.ErrUnavailable, err)
 	case info.IsDir():
 		return false, fmt.Errorf("%w: %w", store.ErrUnavailable, syscall.EISDIR)
-	case info.Size() == 0: // its creation was interrupted before the first page, or another process has just begun it
+	case info.Size() == 0: // creating the file was interrupted, or another process has just started to create it
 		return false, nil
 	}
 
-	// A kill while a new file is switched to WAL mode can leave a rollback journal. SQLite must be allowed to roll it
-	// back before anything can be read. A reader keeps the mode that chooseReadMode gave it.
+	// A process that is killed while it switches a new file to WAL mode can leave a -journal file. SQLite must roll
+	// that back before it can read anything, so allow writing. In read-only mode, keep the choice of chooseReadMode.
 	if config.Mode != ReadOnly {
 		if _, err := os.Stat(config.Path + "-journal"); err == nil {
 			config.readMode = "rw"
@@ -263,7 +276,8 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 	}
 	defer db.Close()
 
-	// Another process may be creating the file. If its tables are there, so is the id that is read after them.
+	// Read the tables before the header, because another process may be creating the file. If the tables exist, the
+	// later read is sure to see the application ID.
 	var tables []string
 	if err := db.SelectContext(ctx, &tables, sqlTables); err != nil {
 		return false, err
@@ -273,7 +287,8 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 		return false, err
 	}
 
-	// The first migration writes the id. Until then a file is accepted if it has no tables of another program.
+	// The first migration sets the application ID. Accept a file without an ID only if it has no tables of another
+	// program.
 	isUnclaimed := head.application == 0 && onlyBookkeeping(tables)
 	if head.application != applicationID && !isUnclaimed {
 		return false, store.ErrForeign
@@ -288,7 +303,11 @@ func probe(ctx context.Context, config Config) (upToDate bool, err error) {
 	return probeMigrations(ctx, config, db)
 }
 
-// probeMigrations is the rest of [probe], for a file that has a record of its migrations.
+// probeMigrations reports whether a database can be opened without first applying schema migrations. In read-only mode,
+// an older schema is enough if the store can still read it.
+//
+// It returns an error if the database must not be opened. For example, a newer release may have migrated it. It is also
+// an error if the upgrade would delete imported cases and [Config.RemoveExternalCases] is not set.
 func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate bool, err error) {
 	var applied int64
 	if err := db.GetContext(ctx, &applied, sqlVersion); err != nil {
@@ -300,11 +319,12 @@ func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate 
 	}
 	isComplete := applied == known
 
-	if config.Mode == ReadOnly { // a reader cannot migrate, but it may not need the migrations that are pending
+	if config.Mode == ReadOnly { // a read-only store cannot migrate, but may not need the pending migrations
 		return true, config.migrations.CheckReadable(applied)
 	}
 
-	// An audit copy lacks data that an engine needs, so it is refused for writing, before any migration changes it.
+	// Refuse to write to a copy that was made for auditors, because it lacks data that an engine needs. Do so before
+	// any migration changes the copy.
 	mark, err := readCopyMark(ctx, db)
 	if err != nil {
 		return false, err
@@ -322,7 +342,8 @@ func probeMigrations(ctx context.Context, config Config, db *sqlx.DB) (upToDate 
 	return isComplete, sqlstore.CheckNoExternalCases(ctx, applied, selectAll)
 }
 
-// onlyBookkeeping reports whether the tables are just those that older releases made before the first migration.
+// onlyBookkeeping reports whether a database with the given tables can be treated as new and empty. It allows only two
+// bookkeeping tables, which older releases created before their first migration.
 func onlyBookkeeping(tables []string) bool {
 	for _, t := range tables {
 		if t != gooseTable && t != "sqlite_sequence" {
@@ -332,8 +353,9 @@ func onlyBookkeeping(tables []string) bool {
 	return true
 }
 
-// connect opens a pool of reading connections, or the writer's pool. Only Create creates the file, and does not leave
-// that to SQLite.
+// connect opens a connection pool for the database at config.Path, and checks that it works. The pool is read-only if
+// reading is true. When it opens a write pool in mode [Create], connect creates a missing file itself, because SQLite
+// would make the file readable by all users.
 func connect(ctx context.Context, config Config, reading bool) (*sqlx.DB, error) {
 	if config.Mode == Create && !reading {
 		createPrivate(config.Path)
@@ -350,8 +372,8 @@ func connect(ctx context.Context, config Config, reading bool) (*sqlx.DB, error)
 	return db, nil
 }
 
-// dsn returns the data source name for a reading or a writing connection. The pragmas are part of it, so that every
-// new connection gets them.
+// dsn returns the SQLite data source name for a read connection if reading is true, and otherwise for a write
+// connection. The name includes the pragmas, so that they apply to every connection that the pool opens.
 func (c Config) dsn(reading bool) string {
 	params := url.Values{}
 	params.Add("_pragma", fmt.Sprintf("busy_timeout(%d)", c.Busy.Milliseconds()))
@@ -373,7 +395,7 @@ func (c Config) addReaderParams(params url.Values) {
 	} else {
 		params.Set("mode", c.readMode)
 	}
-	params.Add("_pragma", "query_only(1)") // the mode may be "rw"
+	params.Add("_pragma", "query_only(1)") // forbid writes even if the mode is "rw"
 }
 
 func (c Config) addWriterParams(params url.Values) {
@@ -389,15 +411,16 @@ func (c Config) addWriterParams(params url.Values) {
 	}
 	params.Add("_pragma", "secure_delete(ON)") // overwrite erased values
 
-	// 32 MB each. Commits rewrite the same index pages again and again; with SQLite's defaults (2 and
-	// 4 MB) the writer spends a quarter of its time reading them back and checkpointing them.
-	// The price is a longer checkpoint: with 16 busy callers the 99th percentile is 30 ms, not 15.
+	// Use 32 MB both for the page cache and for the WAL, because commits rewrite the same index pages repeatedly. With
+	// SQLite's defaults (2 MB and 4 MB), the writer spends a quarter of its time rereading and checkpointing those
+	// pages. The price is a longer WAL checkpoint: with 16 busy callers, the 99th percentile of latency is 30 ms
+	// instead of 15 ms.
 	params.Add("_pragma", "cache_size(-32768)")
 	params.Add("_pragma", "wal_autocheckpoint(8000)")
 }
 
-// ping opens the first connection. It retries while the file is locked, because SQLite ignores the
-// busy timeout when it switches a new file to WAL mode.
+// ping opens the pool's first connection, and retries for up to timeout while the file is locked. The retries are
+// needed because SQLite ignores its own busy timeout when it switches a new file to WAL mode.
 func ping(ctx context.Context, db *sqlx.DB, timeout time.Duration) error {
 	deadline := time.Now().Add(timeout)
 	for {
@@ -410,28 +433,28 @@ func ping(ctx context.Context, db *sqlx.DB, timeout time.Duration) error {
 	}
 }
 
-// ErrUnfinished means that a file in a read-only folder has commits in its -wal, which only a
-// writer can merge.
+// ErrUnfinished is returned by [Open] in mode [ReadOnly] if the database or its folder is write-protected, and the -wal
+// file holds commits. Merging those commits into the database requires write access.
 var ErrUnfinished = errors.New("its -wal file holds commits, and its folder is not writable")
 
-// immutable is the read mode for a file that nobody can change.
+// immutable is the value of Config.readMode that makes SQLite read the file without locks, and ignore its -wal.
 const immutable = "immutable"
 
-// chooseReadMode picks a way to read the file that leaves it and its folder as they were. By default
-// even a read-only connection leaves a -wal and a -shm behind. Each of these rules overrides those above it:
+// chooseReadMode decides how a read-only store opens its database, and sets c.readMode. The aim is to leave the file
+// and its folder unchanged. This takes care, because even a read-only SQLite connection normally leaves its write-ahead
+// log (-wal) and the log's index (-shm) behind. The first matching rule applies:
 //
-//   - Normally the file is opened read-write but never written. SQLite then removes its extra files
-//     when the last connection closes.
-//   - If the -wal holds commits, closing the last read-write connection would merge them into the
-//     file, so it is opened read-only. The -wal and -shm belong to a writer that is running or was killed.
-//   - A -wal with commits but without a -shm means that somebody copied the file and its -wal. A temporary copy of
-//     both is read.
-//   - If the file or its folder is read-only, nobody is expected to write, so the file is read without locks.
-//     Commits in a -wal would be missed that way, so they cause ErrUnfinished.
-//
-// If it makes a copy, it sets c.Path to it and returns its folder.
+//   - If the file or its folder is write-protected, nobody is expected to write, so the file is read without locks.
+//     Such a read cannot see commits in the -wal. If there are any, chooseReadMode returns [ErrUnfinished].
+//   - If the -wal has commits but there is no -shm, somebody has copied the files here. chooseReadMode copies both to a
+//     temporary folder, and points c.Path at the copy. It returns the folder, which the caller must remove.
+//   - If the -wal has commits, it belongs to a running or killed writer. The file is opened read-only, because closing
+//     a read-write connection could merge the commits into the file.
+//   - Otherwise the file is opened read-write but never written. SQLite then removes its extra files when the last
+//     connection closes.
 func (c *Config) chooseReadMode() (tempDir string, err error) {
-	// A path that cannot be examined, a folder and an empty file have nothing to read. open reports them after probe.
+	// There is nothing to read if the path is inaccessible, a folder or an empty file. The caller reports these
+	// problems later.
 	info, err := os.Stat(c.Path)
 	if err != nil {
 		return "", nil
@@ -444,7 +467,7 @@ func (c *Config) chooseReadMode() (tempDir string, err error) {
 	switch wal, err := os.Stat(c.Path + "-wal"); {
 	case err == nil:
 		walHasCommits = wal.Size() > 0
-	case !errors.Is(err, fs.ErrNotExist): // there may be commits in a -wal, so no mode can be chosen safely
+	case !errors.Is(err, fs.ErrNotExist): // the -wal might hold commits, so no mode is known to be safe
 		return "", err
 	}
 
@@ -468,7 +491,8 @@ func (c *Config) chooseReadMode() (tempDir string, err error) {
 	return tempDir, nil
 }
 
-// isReadOnlyDir reports whether no file can be created in a folder. Only an attempt can tell.
+// isReadOnlyDir reports whether files cannot be created in folder. It finds out by creating and removing a temporary
+// file.
 func isReadOnlyDir(folder string) bool {
 	f, err := os.CreateTemp(folder, ".motcua-*")
 	if err != nil {
@@ -477,7 +501,8 @@ func isReadOnlyDir(folder string) bool {
 	return errors.Join(f.Close(), os.Remove(f.Name())) != nil
 }
 
-// copyToTemp copies a file and its -wal to a new temporary folder.
+// copyToTemp copies the database at path and its -wal file to a new temporary folder. It returns the folder, which the
+// caller must remove.
 func copyToTemp(path string) (folder string, err error) {
 	folder, err = os.MkdirTemp("", "motcua-")
 	if err != nil {

@@ -8,16 +8,20 @@ import (
 	"sync"
 )
 
-// privateMode lets only its owner read or write a file. SQLite gives the -wal, the -shm and the
-// rollback journal the mode of their database.
+// privateMode is the file mode of a database: only the owner may read or write it. SQLite gives the same mode to the
+// database's -wal, -shm and -journal files.
 const privateMode = 0o600
 
-// creating keeps this process from opening a database while createPrivate has it open, because
-// closing any descriptor of a file drops all locks that the process has on it.
+// creating serialises calls of createPrivate, so that no goroutine opens a new database while another still has the
+// empty file open. Closing any descriptor of a file releases all the locks that the process holds on the file.
 var creating sync.Mutex
 
-// createPrivate creates an empty file unless it exists. SQLite would let everyone read it.
-// If that fails, opening the database reports it.
+// createPrivate creates an empty database file that only its owner can access, unless the file already exists. SQLite
+// itself would make the file readable by all users. Errors are ignored, because opening the database then fails and
+// reports the problem.
+//
+// Calls are serialised, because closing the new file would release any lock that another goroutine had just taken on
+// it.
 func createPrivate(path string) {
 	creating.Lock()
 	defer creating.Unlock()
@@ -30,8 +34,8 @@ func createPrivate(path string) {
 	}
 }
 
-// makePrivate gives privateMode to the files of a database that are open to all users. A file
-// that is open only to its group is left alone, because this package never makes one.
+// makePrivate restricts a database and its companion files to their owner, if all users currently have access to them.
+// A file that is shared only with a group is left alone: this package never sets such a mode, so somebody chose it.
 func makePrivate(path string) {
 	if target, err := filepath.EvalSymlinks(path); err == nil {
 		path = target
@@ -43,7 +47,8 @@ func makePrivate(path string) {
 			continue
 		}
 		if isOpenToAll := info.Mode()&0o007 != 0; isOpenToAll {
-			_ = os.Chmod(path+suffix, privateMode) // fails for another user's file, or on a disk without modes
+			// Ignore the error: Chmod fails for another user's file, or on a file system without permissions.
+			_ = os.Chmod(path+suffix, privateMode)
 		}
 	}
 }

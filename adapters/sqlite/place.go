@@ -12,24 +12,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ErrDisplaced is the ErrUnavailable of every write after the database or its -wal was deleted, moved, replaced or cut
-// short. SQLite would go on committing to a file that nobody can open again. See [Store.Rescue].
+// ErrDisplaced means that the database file or its -wal was deleted, moved, replaced or truncated while the store had
+// it open. All further writes fail with this error, because SQLite would otherwise keep committing to a file that
+// nobody can open again. [Store.Rescue] may still be able to save the data. ErrDisplaced wraps [store.ErrUnavailable].
 var ErrDisplaced = fmt.Errorf("%w: the open file is no longer the one at its path", store.ErrUnavailable)
 
-// errOverwritten is the ErrDisplaced of a file whose content is gone.
+// errOverwritten is an [ErrDisplaced] for a file whose original content is lost, so that [Store.Rescue] cannot save it.
 var errOverwritten = fmt.Errorf("%w: it has been overwritten", ErrDisplaced)
 
-// place is where a writer's files were when it opened them. It is guarded by writeLock.
+// place records which database file and -wal file the writer has open, so that the store can detect that they were
+// deleted, moved or replaced. It is guarded by Store.writeLock.
 type place struct {
-	path      string      // absolute
-	file, wal fs.FileInfo // wal is nil if there is none
-	err       error       // the ErrDisplaced that was found
-	rescued   string      // the file that Rescue has saved, or ""
+	path      string      // the absolute path of the database
+	file, wal fs.FileInfo // wal is nil if the database has no -wal
+	err       error       // the ErrDisplaced with which all writes now fail, or nil
+	rescued   string      // the path of the copy that Rescue has saved, or ""
 }
 
-// recordPlace notes which files the writer has open.
+// recordPlace remembers which files on disk are the open database and its -wal file. Each later write checks that the
+// paths still lead to these files, in order to detect that they were deleted, moved or replaced.
 func (s *Store) recordPlace(ctx context.Context) (err error) {
-	// The first read opens the -wal.
+	// Read something first, because SQLite opens the -wal only at the first read.
 	if _, err := s.conn.ExecContext(ctx, "pragma schema_version"); err != nil {
 		return err
 	}
@@ -38,22 +41,25 @@ func (s *Store) recordPlace(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	s.place.wal, _ = os.Stat(s.place.path + "-wal") // a draft has none
+	s.place.wal, _ = os.Stat(s.place.path + "-wal") // the temporary database of WriteAtomically has no -wal
 	s.place.file, err = os.Stat(s.place.path)
 	return err
 }
 
-// check returns ErrDisplaced if the files are not the recorded ones, and from then on. A copy over the database keeps
-// the file's identity, and shows only if it is shorter: motcua never shrinks a database.
+// check returns [ErrDisplaced] if the database file or its -wal has been deleted, moved or replaced since it was
+// opened. Every later call then returns the same error.
+//
+// Overwriting the file in place, as cp does, is harder to detect, because it is still the same file on disk. check
+// notices this only if the file has become shorter, which never happens in normal use.
 func (p *place) check() error {
 	if p.err != nil {
 		return p.err
 	}
 
-	// A missing file leaves its FileInfo nil, which SameFile takes for another file.
+	// A missing file has a nil FileInfo, which os.SameFile treats as a different file.
 	file, fileErr := os.Stat(p.path)
 	wal, walErr := os.Stat(p.path + "-wal")
-	// Any other failure of Stat does not show that a file is gone. It fails this call, but is not remembered.
+	// If Stat fails for another reason, the file may still be there. Fail this call, but do not remember the error.
 	for _, err := range []error{fileErr, walErr} {
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return translate(err)
@@ -61,7 +67,7 @@ func (p *place) check() error {
 	}
 
 	isSameFile := os.SameFile(file, p.file)
-	isSameWAL := p.wal == nil || os.SameFile(wal, p.wal) // a draft of WriteAtomically has no -wal
+	isSameWAL := p.wal == nil || os.SameFile(wal, p.wal) // the temporary database of WriteAtomically has no -wal
 	switch {
 	case !isSameFile || !isSameWAL:
 		p.err = ErrDisplaced
@@ -73,15 +79,19 @@ func (p *place) check() error {
 	return p.err
 }
 
-// partSuffix ends the name of a rescued file until it is whole, so that nobody takes the remains of a crash for the
-// data.
+// partSuffix is appended to the name of the file that [Store.Rescue] is writing. A crash then cannot leave an
+// incomplete file that looks like a finished copy.
 const partSuffix = ".part"
 
-// Rescue saves all that was committed as a new database next to the path, once, if the database or its -wal was
-// deleted, moved or replaced. file names the new database, or is "" if none was saved; a file that was overwritten or
-// is damaged is not saved. In all these cases the error is [ErrDisplaced].
+// Rescue saves the committed data after the database file or its -wal was deleted, moved or replaced while the store
+// had it open. It copies the data from the open connection to a new file in the original folder. Call Rescue before
+// [Store.Close], because closing a deleted file loses its data.
 //
-// Call Rescue before Close, which discards a deleted file.
+// If nothing has happened to the files, Rescue returns "" and nil. Otherwise the error wraps [ErrDisplaced] even after
+// a successful rescue, so check the returned path:
+//
+//   - If the data was saved, it is the path of the new file. Later calls return the same path.
+//   - If the data cannot be saved, it is "". This happens, for example, if the file was overwritten or is damaged.
 func (s *Store) Rescue(ctx context.Context) (file string, err error) {
 	release, err := s.lockWriter(ctx)
 	if err != nil {
@@ -89,17 +99,17 @@ func (s *Store) Rescue(ctx context.Context) (file string, err error) {
 	}
 	defer release()
 
-	// problem is nil while the files are in place. The open connection can still read a file that was moved or deleted.
-	// A copy of one that was overwritten, or is damaged, could lack rows; ErrDamaged wraps errOverwritten.
+	// The open connection can still read a file that was moved or deleted. Do not copy a file that was overwritten or
+	// is damaged, because the copy could lack rows. ErrDamaged wraps errOverwritten, so one test covers both.
 	problem := s.place.check()
 	canRescue := errors.Is(problem, ErrDisplaced) && !errors.Is(problem, errOverwritten)
-	// The store refuses writes once it is displaced, so a later call returns the file that was saved first.
+	// One copy is enough, because a displaced store accepts no more writes.
 	if !canRescue || s.place.rescued != "" {
 		return s.place.rescued, problem
 	}
 
 	folder := filepath.Dir(s.place.path)
-	if err := os.MkdirAll(folder, 0o700); err != nil { // the folder may have gone with the file
+	if err := os.MkdirAll(folder, 0o700); err != nil { // the folder may have been deleted too
 		return "", errors.Join(problem, err)
 	}
 
@@ -115,13 +125,15 @@ func (s *Store) Rescue(ctx context.Context) (file string, err error) {
 	if err := os.Rename(part.Name(), file); err != nil {
 		return "", errors.Join(problem, err, os.Remove(part.Name()))
 	}
-	_ = syncFile(folder, os.O_RDONLY) // not every system can, and the file is whole under either name
+	// Ignore the error, because not every system can sync a folder, and the file is complete under either name.
+	_ = syncFile(folder, os.O_RDONLY)
 
 	s.place.rescued = file
 	return file, problem
 }
 
-// vacuumInto closes the empty file f, copies the database into it, and flushes the copy to disk.
+// vacuumInto copies the open database into the empty file f, and flushes the copy to disk. It closes f first, because
+// SQLite opens the file by name.
 func (s *Store) vacuumInto(ctx context.Context, f *os.File) error {
 	if err := f.Close(); err != nil {
 		return err

@@ -9,14 +9,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// emptyWAL checkpoints and truncates the WAL, which may hold older copies of erased rows. It fails if a reader holds an
-// old snapshot for longer than the busy timeout; those copies then remain.
+// emptyWAL merges SQLite's write-ahead log (WAL) into the database, and truncates the log. It is called after personal
+// data has been erased, because the log may hold old copies of the data. It fails if a reader keeps an old snapshot
+// open for longer than the busy timeout. The copies then remain.
 func (s *Store) emptyWAL(ctx context.Context) error {
-	if s.isView { // a checkpoint cannot run within the view's transaction; Atomically does it after the commit
+	if s.isView { // a WAL checkpoint cannot run inside a transaction; Atomically calls emptyWAL after its commit
 		return nil
 	}
 
-	ctx = context.WithoutCancel(ctx) // the rows are gone, so nobody would try again
+	ctx = context.WithoutCancel(ctx) // finish even if ctx ends, because nobody would retry once the rows are deleted
 	release, err := s.lockWriter(ctx)
 	if err != nil {
 		return err
@@ -34,7 +35,7 @@ func (s *Store) emptyWAL(ctx context.Context) error {
 	return nil
 }
 
-// erasablePages selects the tables in whose pages clearGaps works.
+// erasablePages selects the tables whose pages [tx.clearGaps] cleans.
 type erasablePages int
 
 const (
@@ -42,13 +43,14 @@ const (
 	itemAndPrivatePages
 )
 
-// clearGaps overwrites with zeros the unallocated space in the pages of the items, and optionally in those of
-// the private values. When SQLite moves a row to another page, it may leave a copy there that secure_delete does not
-// reach. VACUUM would remove that too, but rewrites the whole file.
+// clearGaps removes traces of erased personal data from the database file, by zeroing the unallocated space in its
+// pages. When SQLite moves a row to another page, it may leave a copy in that space, which secure_delete does not
+// clear. VACUUM would also remove the copy, but rewrites the whole file.
 //
-// It reads all those pages while nobody else can write, so it is only for writes that may have erased personal data.
+// The pages parameter selects the tables to clean. clearGaps reads all their pages while other writers wait, so call it
+// only after a write that may have erased personal data.
 func (t *tx) clearGaps(pages erasablePages) error {
-	if t.s.isView { // Atomically does it once before it commits, instead of after each erasure
+	if t.s.isView { // Atomically does this once before it commits, instead of after each erasure
 		return nil
 	}
 
@@ -58,7 +60,8 @@ func (t *tx) clearGaps(pages erasablePages) error {
 	}
 	defer rows.Close()
 
-	// Only the pages that change are kept, and they are written after the scan, which reads the same table.
+	// Collect the changed pages and write them afterwards, because the query is still reading the table to which they
+	// are written.
 	cleared := map[int64][]byte{}
 	for rows.Next() {
 		var number int64
@@ -86,14 +89,15 @@ func (t *tx) clearGaps(pages erasablePages) error {
 	return nil
 }
 
-// gapOf returns the unallocated space of a b-tree page, between its cell pointers and its cells, or nil for any other
-// page. The layout is that of https://www.sqlite.org/fileformat.html#b_tree_pages.
+// gapOf returns the unallocated space of an SQLite b-tree page, which lies between the cell pointers and the cells. The
+// result is a subslice of page. It is nil if the page is of another type or is malformed. See
+// https://www.sqlite.org/fileformat.html#b_tree_pages.
 func gapOf(page []byte) []byte {
 	var headerSize int
 	switch pageType := page[0]; pageType {
-	case 0x02, 0x05: // interior
+	case 0x02, 0x05: // interior page
 		headerSize = 12
-	case 0x0a, 0x0d: // leaf
+	case 0x0a, 0x0d: // leaf page
 		headerSize = 8
 	default:
 		return nil

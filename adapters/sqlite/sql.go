@@ -5,9 +5,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The statements of this store, apart from the shared ones, pragmas and migrations. ?1 is the
-// district wherever there is one. Tests check that every statement filters by district first,
-// unless its table has none, and uses an index.
+// The SQL statements that are specific to SQLite. Statements that are shared with PostgreSQL are in package sqlstore.
+// In a statement about one district, parameter ?1 identifies the district. Tests check that every statement uses an
+// index, and filters by district first if its table has a district column.
 const (
 	sqlAllDistricts = `select name, log_size, register_size, last_at,
 			coalesce((select position from reader r where r.district_id = d.district_id and reader = '` + store.DeliveryCursor + `'), 0) as delivered,
@@ -29,7 +29,8 @@ const (
 	sqlNewVersion = `insert into compatibility (version, oldest) values (?1, ?1) on conflict do nothing`
 	sqlLeaveGoose = `delete from goose_db_version where version_id between 1 and ?1`
 
-	// The line ends of a definition depend on the system on which the program was built. SQLite makes its own tables.
+	// sqlSchema lists the schema's objects, except SQLite's internal tables. It normalises line endings, which depend
+	// on the system on which motcua was built.
 	sqlSchema = `select name, tbl_name, replace(coalesce(sql, ''), char(13, 10), char(10)) as definition from sqlite_schema
 		where tbl_name not like 'sqlite%' order by name`
 
@@ -71,7 +72,8 @@ const (
 	sqlPutItem   = `insert into item (district_id, district, kind, name, value) values (?1, ?2, ?3, ?4, ?5)`
 	sqlEraseItem = `delete from item where district_id = ?1 and kind = ?2 and name = ?3`
 
-	// sqlErasablePages selects the b-tree pages of the table item, with ?1 also of private, and of their indexes.
+	// sqlErasablePages selects the b-tree pages of the table "item" and its indexes. If ?1 is true, it also selects
+	// those of the table "private".
 	sqlErasablePages = `select p.pgno, p.data from sqlite_schema s cross join dbstat d cross join sqlite_dbpage p
 		where (s.tbl_name = 'item' or ?1 and s.tbl_name = 'private') and d.name = s.name and d.pagetype <> 'overflow' and p.pgno = d.pageno`
 	sqlSetPage = `update sqlite_dbpage set data = ?2 where pgno = ?1`
@@ -90,10 +92,13 @@ const (
 			received_at = excluded.received_at, figures = excluded.figures, counts_in = excluded.counts_in, counted_at = excluded.counted_at,
 			outline = excluded.outline
 		where seq <= excluded.seq`
-	// Summaries of the cases that match search terms; sqlstore substitutes other orders for
-	// opened_at. The matching cases are collected first. Then only the index of the order is
-	// scanned (o) until the page is full, and s supplies the other columns. If too many values
-	// match, they are not collected: each case is tested in turn, and the page soon fills.
+	// sqlSearchSummaries selects one page of the summaries of cases that match search terms. It sorts by opened_at; for
+	// another order, package sqlstore substitutes another column name in the text.
+	//
+	// Searchable values are the rows of the table "private" whose names begin with "@find". The statement first
+	// collects the IDs of the cases with a matching value, as "sought". It then scans the summaries in sort order, and
+	// keeps those cases until the page is full. If too many values match, it tests each case during the scan instead,
+	// because the page then fills quickly. The alias o stands for the index that is scanned, and s for the full row.
 	sqlSearchSummaries = `with sought as materialized (select case_id from (
 			select case_id from private
 			where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?20 and value < ?21
@@ -146,7 +151,7 @@ const (
 		values (?1, ?2, ?3, ?4, ?5) on conflict do nothing`
 	sqlOtherDefinition = `select count(rules_hash) from definition where procedure = ?1 and version = ?2 and rules_hash <> ?3`
 
-	// These statements of Check scan whole tables.
+	// The sqlStray statements find inconsistent rows for [Store.Check]. They scan whole tables.
 	sqlStrayConfigLog = `select x'' as case_id, position as seq from register
 		where district_id not in (select district_id from district) order by district_id, position limit 1`
 	sqlStrayCases = `select case_id, seq from cases

@@ -1,18 +1,20 @@
-// Package sqlite keeps cases in one SQLite file, for a single machine. An acknowledged commit
-// survives kill -9 and power loss (WAL, synchronous FULL). Several processes may share the file.
-//
-// One connection writes and a small pool reads. Write transactions begin as writers
-// (_txlock=immediate), because upgrading a read transaction fails regardless of the busy timeout.
-// Never back up the file without its WAL: let the engine make a copy, with [WriteAtomically].
-//
-// A database holds personal values and secrets, so it is created with mode 0600, as are its -wal,
-// its -shm and its copies. One that is open to all users gets that mode when its owner opens it for
-// writing. One that is open only to a group, such as 0660, keeps its mode. On Windows a file has the
-// permissions of its folder.
+// Package sqlite stores a motcua engine's data in one SQLite file. A program that runs on a single machine calls
+// [Open], and passes the resulting [Store] to the engine.
 //
 //	s, err := sqlite.Open(ctx, sqlite.Config{Path: "motcua.db", Mode: sqlite.Create})
 //	if err != nil { … }
 //	defer s.Close()
+//
+// An acknowledged commit survives kill -9 and power loss, because the file uses a write-ahead log (WAL) with
+// synchronous=FULL. Several processes may share the file. Each Store has one connection for writing and a small pool
+// for reading. Write transactions take the lock when they begin (_txlock=immediate), because upgrading a read
+// transaction can fail regardless of the busy timeout.
+//
+// Never back up the file without its WAL. Instead, let the engine write a backup, using [WriteAtomically].
+//
+// A database holds personal data and secrets, so it is created with mode 0600. So are its -wal and -shm files and its
+// backups. If all users have access to a database, its mode is reset to 0600 when its owner opens it for writing. A
+// mode that only adds group access, such as 0660, is kept. On Windows, a file has the permissions of its folder.
 //
 // Version 1 will keep [Open] and [Config]. The rest of this package may change in any release.
 package sqlite
@@ -41,35 +43,36 @@ import (
 
 var _ store.Store = (*Store)(nil)
 
-// Store is an open database file, safe for concurrent use.
+// Store is an open SQLite database that implements [store.Store]. Create it with [Open]. It is safe for concurrent use.
 type Store struct {
 	sqlstore.Reader
 	path    string
-	tempDir string     // temporary folder of a copy that is read instead of the file, or ""
-	writer  *sqlx.DB   // nil when opened for reading
+	tempDir string     // the folder of a temporary copy that is read instead of the file, or ""
+	writer  *sqlx.DB   // nil in a read-only store
 	conn    *sqlx.Conn // the writer's only connection
 	readers *sqlx.DB
 	virtual bool
-	isView  bool       // of Atomically: everything goes through conn, on which a transaction is open
-	copy    store.Copy // the file's mark as a copy; guarded by writeLock
+	isView  bool       // this is the temporary Store of Atomically, which does everything in conn's open transaction
+	copy    store.Copy // says whether the file is a backup; guarded by writeLock
 	wall    func() time.Time
-	place   place // unset in a reader and in a view
+	place   place // zero in a read-only store, and if isView is set
 
-	migrations   sqlstore.Migrations // the schema that this program creates
-	version      int64               // the number of those migrations
-	wasUpgraded  bool                // Open has migrated the file from an older schema
-	lacksOutline bool                // the file is of 0.4.0, and is read without being migrated
+	migrations  sqlstore.Migrations // the schema migrations that this release knows
+	version     int64               // the number of migrations
+	wasUpgraded bool                // Open has migrated the file from an older schema
+	// lacksOutline is true for a read-only database of release 0.4.0, which lacks the column summary.outline.
+	lacksOutline bool
 
-	isSuspect atomic.Bool // a statement has met damage since the file was last checked
+	isSuspect atomic.Bool // a statement has reported corruption since WatchFile last checked the file
 
-	writeLock chan struct{} // a mutex that can be waited for with a context
+	writeLock chan struct{} // a mutex; it is a channel so that a context can cancel the wait
 
 	mu       sync.Mutex
 	prepared map[statementKey]*sqlx.Stmt
 	closed   bool
 }
 
-// Close waits for a write in progress and closes the file.
+// Close waits for any write in progress, and closes the database. Calling it again does nothing.
 func (s *Store) Close() error {
 	s.writeLock <- struct{}{}
 	defer func() { <-s.writeLock }()
@@ -81,12 +84,12 @@ func (s *Store) Close() error {
 	}
 	s.closed = true
 
-	// A store that is opened for reading has no writer, and one whose opening failed halfway may lack any of these.
+	// Connections may be nil, because the store is read-only or because Open failed halfway.
 	errs := []error{s.closeStatements()}
 	if s.conn != nil {
 		errs = append(errs, s.conn.Close())
 	}
-	// The writer is closed last, because it falls to the file's last connection to merge the WAL into it.
+	// Close the writer last, because SQLite merges the WAL into the database when the last connection closes.
 	for _, db := range []*sqlx.DB{s.readers, s.writer} {
 		if db != nil {
 			errs = append(errs, db.Close())
@@ -97,8 +100,11 @@ func (s *Store) Close() error {
 	return translate(errors.Join(errs...))
 }
 
-// write runs do in one durable transaction. Cancelling ctx only stops the wait for the write lock.
-// A transaction that has begun runs to its end, so that one caller cannot abort a batch of others.
+// write calls the given function in a write transaction, and commits if the function succeeds. It converts any error to
+// an error of package store.
+//
+// Cancelling ctx stops only the wait for the write lock. A transaction that has begun runs to its end, because it may
+// also contain other callers' changes.
 func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 	release, err := s.lockWriter(ctx)
 	if err != nil {
@@ -107,15 +113,16 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 	defer release()
 
 	ctx = context.WithoutCancel(ctx)
-	if s.isView { // Atomically has begun the transaction
+	if s.isView { // Atomically has already begun a transaction, and will commit it
 		return translate(do(&tx{ctx: ctx, s: s}))
 	}
 	err = s.transact(ctx, func(t *tx, _ *sql.Tx) error { return do(t) })
 	return s.observe(err)
 }
 
-// transact runs do in a transaction, and commits it unless do fails or panics. It returns [ErrDisplaced] if the file is
-// found displaced beforehand, or after the commit. The caller holds the write lock.
+// transact runs do in a transaction, and commits it unless do fails or panics. The caller must hold the write lock.
+// Before and after the transaction, transact checks that the database file has not been deleted, moved or replaced. If
+// it has, the error is [ErrDisplaced].
 func (s *Store) transact(ctx context.Context, do func(*tx, *sql.Tx) error) error {
 	if err := s.place.check(); err != nil {
 		return err
@@ -131,7 +138,8 @@ func (s *Store) transact(ctx context.Context, do func(*tx, *sql.Tx) error) error
 		return err
 	}
 
-	// A backup that is written to has become a live database. Its mark would let WriteAtomically replace it.
+	// A backup file has a mark that identifies it as a backup, and s.copy caches that mark. Writing to the file makes
+	// it a live database, so remove the mark. Otherwise WriteAtomically could overwrite the file with a later backup.
 	if !s.copy.At.IsZero() {
 		if _, err := t.exec(sqlUnmarkCopy); err != nil {
 			return err
@@ -146,10 +154,11 @@ func (s *Store) transact(ctx context.Context, do func(*tx, *sql.Tx) error) error
 	}
 
 	s.copy = store.Copy{}
-	return s.place.check() // the file may have gone during the transaction
+	return s.place.check() // the file may have been deleted or moved during the transaction
 }
 
-// lockWriter takes the write lock. It fails if the store is read-only or closed, or if ctx ends first.
+// lockWriter acquires the write lock, and returns a function that releases it. It fails if the store is read-only or
+// closed, or if ctx ends first.
 func (s *Store) lockWriter(ctx context.Context) (release func(), err error) {
 	if s.conn == nil {
 		return nil, store.ErrReadOnly
@@ -166,8 +175,8 @@ func (s *Store) lockWriter(ctx context.Context) (release func(), err error) {
 	}
 }
 
-// tx is a write transaction. Its statements are prepared on the writer's connection, on which the
-// transaction runs.
+// tx runs statements in a write transaction. It holds no sql.Tx, because the transaction is open on the store's only
+// write connection, and so includes every statement on that connection.
 type tx struct {
 	ctx context.Context
 	s   *Store
@@ -187,7 +196,7 @@ func (t *tx) exec(statement string, args ...any) (int64, error) {
 	return result.RowsAffected()
 }
 
-// get reads one row, and reports false when there is none.
+// get runs a query in the transaction, and scans one row into dest. It returns false and no error if there is no row.
 func (t *tx) get(dest any, statement string, args ...any) (bool, error) {
 	stmt, err := t.s.statement(t.ctx, t.s.conn, statement)
 	if err != nil {
@@ -204,18 +213,21 @@ func (t *tx) get(dest any, statement string, args ...any) (bool, error) {
 	return true, nil
 }
 
-// get reads one row, outside a transaction unless s is a view. It returns ErrNotFound if there is none.
+// get runs a query, and scans one row into dest. It returns [store.ErrNotFound] if there is no row.
 func (s *Store) get(ctx context.Context, dest any, statement string, args ...any) error {
 	return s.read(ctx, statement, func(st *sqlx.Stmt) error { return st.GetContext(ctx, dest, args...) })
 }
 
-// all is get for any number of rows, which it reads into the slice at dest. Finding none is no error.
+// all runs a query, and scans all rows into the slice that dest points to. An empty result is not an error.
 func (s *Store) all(ctx context.Context, dest any, statement string, args ...any) error {
 	return s.read(ctx, statement, func(st *sqlx.Stmt) error { return st.SelectContext(ctx, dest, args...) })
 }
 
-// read runs a query. In a view it takes turns with all other calls, because they share one
-// connection, and a statement that is started again loses the rows that it was returning.
+// read prepares a query, passes it to the run callback, and converts any error to an error of package store. Outside
+// [Store.Atomically], it uses the pool of read connections.
+//
+// Inside Atomically (s.isView), all calls share the write connection, so read takes the write lock. Without the lock, a
+// concurrent call could restart the same prepared statement, and the first call would lose its remaining rows.
 func (s *Store) read(ctx context.Context, statement string, run func(*sqlx.Stmt) error) error {
 	var source sqlx.PreparerContext = s.readers
 	if s.isView {
@@ -234,13 +246,14 @@ func (s *Store) read(ctx context.Context, statement string, run func(*sqlx.Stmt)
 	return s.observe(run(stmt))
 }
 
-// statementKey identifies a statement prepared on the readers' pool or on the writer's connection.
+// statementKey is the key for the cache of prepared statements. A statement is prepared separately for the pool of read
+// connections and for the write connection, so the key holds one of these as well as the SQL text.
 type statementKey struct {
 	on   sqlx.PreparerContext
 	text string
 }
 
-// fromPostgres translates the statements of package sqlstore.
+// fromPostgres rewrites the shared statements of package sqlstore from PostgreSQL's syntax to SQLite's.
 var fromPostgres = strings.NewReplacer(
 	sqlstore.AmongCases, "case_id in (select unhex(value) from json_each(?2))",
 	sqlstore.AmongDistricts, "district_id in (select value from json_each(?1))",
@@ -248,10 +261,12 @@ var fromPostgres = strings.NewReplacer(
 	"$", "?",
 )
 
-// withoutOutline rewrites a query for a file of 0.4.0, whose summaries lack that column.
+// withoutOutline rewrites a query so that it selects an empty string instead of the column summary.outline. A database
+// of release 0.4.0 lacks that column, and is not migrated if it is opened read-only.
 var withoutOutline = strings.NewReplacer(", outline", ", '' as outline", ", s.outline", ", '' as outline")
 
-// statement returns a prepared statement, preparing it on first use.
+// statement returns the prepared form of an SQL statement for the given pool or connection. On first use, the SQL is
+// converted from PostgreSQL's syntax if necessary, prepared and cached. The caller must not close the result.
 func (s *Store) statement(ctx context.Context, on sqlx.PreparerContext, statement string) (*sqlx.Stmt, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -275,6 +290,12 @@ func (s *Store) statement(ctx context.Context, on sqlx.PreparerContext, statemen
 	return stmt, nil
 }
 
+// districtRow is a row of the table "district". It holds the state against which writes are checked.
+//
+// LogSize counts the journal entries of all the district's cases, and ConfigLogSize counts its configuration records.
+// LastAt is the time of the latest entry or record. EpochAt is the time of the latest break in the district's history,
+// such as a restore from a backup. The last three fields describe the lease on the district's background work; see
+// [Store.Lease].
 type districtRow struct {
 	ID            int64            `db:"district_id"`
 	Name          string           `db:"name"`
@@ -287,7 +308,8 @@ type districtRow struct {
 	LeaseUntil    sqlstore.Instant `db:"lease_until"`
 }
 
-// district reads a district's row, which cannot change until the transaction ends.
+// district returns the row of the named district, or [store.ErrNotFound]. No other writer can change the row until the
+// transaction ends.
 func (t *tx) district(name string) (districtRow, error) {
 	var d districtRow
 	found, err := t.get(&d, sqlDistrict, name)
@@ -300,7 +322,8 @@ func (t *tx) district(name string) (districtRow, error) {
 	return d, nil
 }
 
-// Rows implements [store.Cases] with one statement per district.
+// Rows implements [store.Cases]. It returns the row of each requested case, in the order of keys, using one query per
+// district. The row is zero if the case does not exist.
 func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	idsByDistrict := map[string][]uuid.UUID{}
 	for _, key := range keys {
@@ -325,17 +348,17 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 
 	rows := make([]store.Row, len(keys))
 	for i, key := range keys {
-		rows[i] = byKey[key] // the zero Row for an unknown case, as the interface requires
+		rows[i] = byKey[key]
 	}
 	return rows, nil
 }
 
-// micros converts an instant to a parameter; the zero time becomes NULL.
+// micros converts a time to an SQL parameter in Unix microseconds. The zero time becomes NULL.
 func micros(t time.Time) sql.NullInt64 {
 	return sql.NullInt64{Int64: t.UnixMicro(), Valid: !t.IsZero()}
 }
 
-// nullableID converts an id to a parameter; uuid.Nil becomes NULL.
+// nullableID converts a UUID to an SQL parameter. uuid.Nil becomes NULL.
 func nullableID(id uuid.UUID) any {
 	if id == uuid.Nil {
 		return nil
@@ -343,7 +366,7 @@ func nullableID(id uuid.UUID) any {
 	return id[:]
 }
 
-// notNull converts nil, which would become NULL, to an empty slice.
+// notNull returns b, or an empty slice if b is nil. The driver would store a nil slice as NULL.
 func notNull(b []byte) []byte {
 	if b == nil {
 		return []byte{}
@@ -351,7 +374,8 @@ func notNull(b []byte) []byte {
 	return b
 }
 
-// translate wraps a driver error in an error of package store, unless it already is one.
+// translate wraps a driver error in the matching error of package store, such as [store.ErrCorrupt], so that callers
+// can use errors.Is. It returns err unchanged if err is nil or is already a store error.
 func translate(err error) error {
 	if err == nil {
 		return nil
@@ -362,23 +386,23 @@ func translate(err error) error {
 	return fmt.Errorf("%w: %w", storeErrorFor(err), err)
 }
 
-// storeErrorFor returns the error of package store that describes a driver error.
+// storeErrorFor classifies a driver error by returning the matching sentinel error of package store.
 func storeErrorFor(err error) error {
 	if errors.Is(err, sql.ErrNoRows) {
 		return store.ErrNotFound
 	}
-	// The end of a context says nothing against the data. Alone it would reach the last line anyway, so this test matters
-	// only if err also wraps an error of SQLite.
+	// A cancelled or expired context is no sign of corruption, even if err also wraps an SQLite error.
 	if isContextError(err) {
 		return store.ErrUnavailable
 	}
 
 	switch primaryCode(err) {
-	case lib.SQLITE_CORRUPT, lib.SQLITE_NOTADB, lib.SQLITE_MISMATCH: // the last means a value of the wrong type
+	case lib.SQLITE_CORRUPT, lib.SQLITE_NOTADB, lib.SQLITE_MISMATCH: // MISMATCH means a value of the wrong type
 		return store.ErrCorrupt
-	case lib.SQLITE_CONSTRAINT: // the store's writes are not expected to break one, so the stored rows are blamed
+	// The store's writes should never violate a constraint, so the stored rows must be wrong.
+	case lib.SQLITE_CONSTRAINT:
 		return store.ErrCorrupt
-	case lib.SQLITE_ERROR: // the generic code, which a statement gets if a table or column that it names is missing
+	case lib.SQLITE_ERROR: // the generic code, which SQLite returns if a table or column is missing
 		return store.ErrCorrupt
 	case lib.SQLITE_FULL:
 		return store.ErrNoSpace
@@ -387,12 +411,12 @@ func storeErrorFor(err error) error {
 	case lib.SQLITE_READONLY:
 		return store.ErrReadOnly
 	}
-	// What remains, such as an I/O error, says nothing against the data, and may pass.
+	// Any other error, such as an I/O error, may be temporary and is no sign of corruption.
 	return store.ErrUnavailable
 }
 
-// primaryCode returns the primary result code of an error of SQLite, which is the low byte of its extended code.
-// For any other error it returns SQLITE_OK.
+// primaryCode returns the primary result code of an SQLite error, which is the low byte of its extended code. It
+// returns SQLITE_OK if err is nil or does not come from SQLite.
 func primaryCode(err error) int {
 	sqliteErr, ok := errors.AsType[*sqlite.Error](err)
 	if !ok {
@@ -405,7 +429,8 @@ func isContextError(err error) bool {
 	return errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 }
 
-// sortableInstant converts an instant to a parameter; the zero time sorts before all others.
+// sortableInstant converts a time to an SQL parameter in Unix microseconds. The zero time becomes the smallest integer,
+// so that it sorts before all other times.
 func sortableInstant(t time.Time) any {
 	if t.IsZero() {
 		return int64(math.MinInt64)
@@ -420,7 +445,7 @@ func (s *Store) closeStatements() (err error) {
 	return err
 }
 
-// checkUsable fails if the store is closed or ctx has ended.
+// checkUsable returns [store.ErrUnavailable] if the store is closed or ctx has ended.
 func (s *Store) checkUsable(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -430,10 +455,12 @@ func (s *Store) checkUsable(ctx context.Context) error {
 	return translate(ctx.Err())
 }
 
-// idArray implements [sqlstore.Dialect.IDs] with a JSON array.
+// idArray encodes district IDs as one SQL parameter, a JSON array such as "[1,2,3]". It implements
+// [sqlstore.Dialect.IDs].
 func idArray(ids []int64) any { return strings.ReplaceAll(fmt.Sprint(ids), " ", ",") }
 
-// caseArray implements [sqlstore.Dialect.CaseIDs] with a JSON array of hexadecimal strings.
+// caseArray encodes case IDs as one SQL parameter, a JSON array of hexadecimal strings. It implements
+// [sqlstore.Dialect.CaseIDs].
 func caseArray(ids []uuid.UUID) any {
 	quoted := make([]string, len(ids))
 	for i, id := range ids {

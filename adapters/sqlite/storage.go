@@ -13,9 +13,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CheckStorage implements [store.Checker]. It compares the schema with the one that this program creates, and has SQLite
-// compare every index with its table. Neither check is enough alone: an index can be given a false definition, or be
-// built from one and then be given the true definition back.
+// CheckStorage implements [store.Checker]. An audit calls it to detect an altered schema or a damaged index, which
+// could hide rows from queries. It compares the schema with the schema that motcua creates, and has SQLite compare
+// every index with its table.
+//
+// Both checks are needed. An attacker could change an index's definition, or build the index from a false definition
+// and then restore the true definition.
 func (s *Store) CheckStorage(ctx context.Context) error {
 	if err := s.checkSchema(ctx); err != nil {
 		return err
@@ -23,7 +26,7 @@ func (s *Store) CheckStorage(ctx context.Context) error {
 
 	var verdict string
 	err := s.get(ctx, &verdict, "pragma integrity_check(1)")
-	if errors.Is(err, store.ErrCorrupt) { // SQLite gives up on some damage instead of describing it
+	if errors.Is(err, store.ErrCorrupt) { // for some damage, SQLite returns an error instead of a description
 		return failedIntegrity(err.Error())
 	}
 	if err != nil {
@@ -41,16 +44,17 @@ func failedIntegrity(verdict string) error {
 	return &store.CorruptError{Why: i18n.T("the file fails SQLite's integrity check: %s", oneLine)}
 }
 
-// schemaObject is a table, an index, a view or a trigger.
+// schemaObject describes a table, index, view or trigger, as listed in sqlite_schema.
 type schemaObject struct {
 	Name string `db:"name"`
-	// Table is the table to which an index or a trigger belongs, and otherwise repeats Name.
+	// Table is the table to which an index or trigger belongs. For a table or view, it equals Name.
 	Table      string `db:"tbl_name"`
 	Definition string `db:"definition"`
 }
 
-// checkSchema reports an object of the program's schema that is missing or altered, or an index or trigger that was
-// added to one of its tables. A program that embeds the engine may keep tables of its own in the file.
+// checkSchema returns an error if somebody has altered the store's database schema. Every object that the migrations
+// create must exist unchanged, and the store's tables must have no extra indexes or triggers. Other tables are allowed,
+// because an application that embeds the engine may keep its own data in the file.
 func (s *Store) checkSchema(ctx context.Context) error {
 	var applied int64
 	if err := s.get(ctx, &applied, sqlVersion); err != nil {
@@ -72,7 +76,7 @@ func (s *Store) checkSchema(ctx context.Context) error {
 		}
 	}
 	for _, object := range found {
-		// SQLite records the table of a trigger as it was spelt, and ignores the case of names.
+		// Ignore case, because SQLite does so too, and stores a trigger's table name as it was typed.
 		isItsTable := func(own schemaObject) bool { return strings.EqualFold(own.Name, object.Table) }
 		if slices.ContainsFunc(want, isItsTable) && !slices.Contains(want, object) {
 			return sqlstore.AlteredSchema(object.Name)
@@ -81,8 +85,9 @@ func (s *Store) checkSchema(ctx context.Context) error {
 	return nil
 }
 
-// ownSchema returns the schema that the migrations up to the version applied create, by running them in memory. A file
-// that is opened read-only is not migrated, so it may lack the latest.
+// ownSchema returns the schema that a database should have, by running the migrations on an empty database in memory.
+// The applied parameter is the number of migrations to run. It may be less than the total, because a file that is
+// opened read-only is not migrated.
 func ownSchema(ctx context.Context, steps sqlstore.Migrations, applied int64) ([]schemaObject, error) {
 	if err := sqlstore.CheckVersion(applied, steps.Count()); err != nil {
 		return nil, err
@@ -93,7 +98,7 @@ func ownSchema(ctx context.Context, steps sqlstore.Migrations, applied int64) ([
 		return nil, err
 	}
 	defer db.Close()
-	db.SetMaxOpenConns(1) // each connection would have a database of its own
+	db.SetMaxOpenConns(1) // each connection would get a separate in-memory database
 
 	if _, err := migrateTo(ctx, steps, db, applied); err != nil {
 		return nil, err

@@ -23,15 +23,17 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// guideFiles is the ward's guide, which people also read in the repository.
+// guideFiles holds the user guide for a district's staff. People also read these Markdown files in the repository.
 //
 //go:embed guide/*.md guide/pictures/*.png
 var guideFiles embed.FS
 
-// guideNames are paths, so no catalogue may change them.
+// guideNames gives the path of the user guide in each language. The paths are literals, so that no translation
+// catalogue can change them.
 var guideNames = i18n.Text{VI: "guide/README.vi.md", EN: "guide/README.md"}
 
-// Pages link to each other by their paths in the repository, so that the links also work there.
+// Locations of the documentation. The Markdown files link to each other by their paths in the repository, so that the
+// links also work on GitHub. [servedAt] converts those paths to URLs.
 const (
 	repositoryURL = "https://github.com/motcua/motcua/blob/main/"
 	consoleFolder = "adapters/webui/"
@@ -47,6 +49,7 @@ type guidePage struct {
 	HasDocs bool
 }
 
+// showGuide serves the user guide in the request's language.
 func showGuide(req *ui.Request) error {
 	name := guideNames.In(req.Lang)
 	source, err := guideFiles.ReadFile(name)
@@ -65,22 +68,23 @@ func showGuide(req *ui.Request) error {
 type docsPage struct {
 	ui.Layout
 	article
-	// URL is the page's own address, and Menu has the sections of the index.
+	// URL is the address of this page. Menu is the navigation menu, which is built from the documentation's index page.
 	URL  string
 	Menu []section
 }
 
-// showDocs serves a page or a picture of the documentation, which is in English only.
+// showDocs serves the documentation under /docs. It renders a Markdown file as a page with a navigation menu, and sends
+// any other file as it is. The documentation exists only in English.
 func showDocs(req *ui.Request) error {
 	req.Lang = i18n.EN
 	name := cmp.Or(req.R.PathValue("name"), docsIndex)
 	file, source, err := readDoc(req, name)
-	if err != nil { // the name comes from the URL, so a file that cannot be read is taken for a wrong address
+	if err != nil { // the name comes from the URL, so treat any read error as "not found"
 		return ui.ErrNoPage
 	}
 
 	if path.Ext(name) != ".md" {
-		// The file is a picture. An SVG has inline styles, which the policy of the pages would block.
+		// The file is a picture. Allow inline styles, which SVG files use and the pages' usual policy blocks.
 		req.W.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
 		http.ServeFileFS(req.W, req.R, req.Docs, name)
 		return nil
@@ -107,23 +111,25 @@ func showDocs(req *ui.Request) error {
 	})
 }
 
-// readDoc returns the requested file of the documentation, with its path in the repository.
+// readDoc reads the documentation file for a request under /docs. The name is relative to the documentation folder. It
+// returns the file's path in the repository, which is needed to resolve relative links, and the file's content.
 func readDoc(req *ui.Request, name string) (file string, source []byte, err error) {
-	if req.R.URL.Path == languageURL { // the reference of the procedure language is not in the docs folder
+	if req.R.URL.Path == languageURL { // the reference for the procedure language is outside the docs folder
 		return languageFile, []byte(procedures.Reference()), nil
 	}
 	source, err = fs.ReadFile(req.Docs, name)
 	return docsFolder + name, source, err
 }
 
-// article is a rendered Markdown file.
+// article is a Markdown file rendered as HTML, together with its main heading and its sections.
 type article struct {
 	Heading  string
 	Sections []section
 	Body     template.HTML
 }
 
-// section is a second-level heading of an article, with the links that begin its list items.
+// section describes a second-level heading of a Markdown file, for use in a navigation menu. The documentation's index
+// has a list of articles under each such heading, and each list item begins with a link. Links holds these links.
 type section struct {
 	ID, Title string
 	Links     []articleLink
@@ -131,16 +137,18 @@ type section struct {
 
 type articleLink struct{ URL, Title string }
 
-// markdown aligns the cells of tables with the attribute align, because the pages' policy forbids style attributes.
+// markdown is the Markdown renderer. It aligns table cells with the align attribute, because the pages'
+// Content-Security-Policy forbids style attributes.
 var markdown = goldmark.New(goldmark.WithExtensions(
 	extension.NewTable(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute)),
 ))
 
-// notInAnchor matches what GitHub drops from a heading to make its anchor.
+// notInAnchor matches the characters that GitHub removes from a heading when it makes the heading's anchor.
 var notInAnchor = regexp.MustCompile(`[^\pL\pN_ -]`)
 
-// renderMarkdown renders source, which is the content of file, a path in the repository. Headings get the same
-// anchors as on GitHub, and relative links are changed to the addresses that servedAt gives.
+// renderMarkdown converts a Markdown file from the repository to HTML. The file parameter is the path in the
+// repository, and source is the content. Headings get the same anchors as on GitHub. Relative links and images are
+// rewritten to URLs that work on this server.
 func renderMarkdown(file string, source []byte) (article, error) {
 	var result article
 	anchors := map[string]int{}
@@ -164,8 +172,8 @@ func renderMarkdown(file string, source []byte) (article, error) {
 			n.Destination = resolveLink(file, n.Destination)
 		case *ast.Link:
 			n.Destination = resolveLink(file, n.Destination)
-			// A link that begins a list item is an entry of its section, unless it comes before the first section.
-			// showDocs makes the menu from those of the index.
+			// Collect the links that begin list items under the current section. showDocs builds its menu from these
+			// links.
 			beginsListItem := n.PreviousSibling() == nil && n.Parent().Parent().Kind() == ast.KindListItem
 			if beginsListItem && len(result.Sections) > 0 {
 				last := &result.Sections[len(result.Sections)-1]
@@ -186,7 +194,8 @@ func renderMarkdown(file string, source []byte) (article, error) {
 	return result, nil
 }
 
-// uniqueAnchor returns the anchor of a heading. used counts the anchors so far, so that a repeated one gets a number.
+// uniqueAnchor returns the anchor that GitHub would give to a heading, such as "due-dates" for "Due dates". A repeated
+// heading gets a suffix, as in "due-dates-1". The used map counts the anchors of the document so far, and is updated.
 func uniqueAnchor(title string, used map[string]int) string {
 	anchor := notInAnchor.ReplaceAllString(strings.ToLower(title), "")
 	anchor = strings.ReplaceAll(anchor, " ", "-")
@@ -199,7 +208,7 @@ func uniqueAnchor(title string, used map[string]int) string {
 	return anchor
 }
 
-// plainText returns the words of a node, without their formatting.
+// plainText returns the text of a Markdown node and its descendants, without formatting.
 func plainText(node ast.Node, source []byte) (words string) {
 	if t, ok := node.(*ast.Text); ok {
 		return string(t.Value(source))
@@ -210,7 +219,9 @@ func plainText(node ast.Node, source []byte) (words string) {
 	return words
 }
 
-// resolveLink returns the address to which a link in a file of the repository leads.
+// resolveLink converts a relative link in a Markdown file to a URL that works in the served page. The file parameter is
+// the Markdown file's path in the repository. Any other link, such as an absolute URL or "#fragment", is returned
+// unchanged.
 func resolveLink(file string, link []byte) []byte {
 	target, err := url.Parse(string(link))
 	if err != nil {
@@ -228,8 +239,8 @@ func resolveLink(file string, link []byte) []byte {
 	return []byte(address)
 }
 
-// servedAt returns the address of a file of the repository. The documentation, the guide and its pictures have
-// addresses on this server, and any other file has its address on GitHub.
+// servedAt returns the URL for a file, given its path in the repository. The documentation, the user guide and their
+// pictures get URLs on this server. Any other file gets its URL on GitHub.
 func servedAt(file string) string {
 	switch file {
 	case docsFolder + docsIndex:
@@ -245,7 +256,7 @@ func servedAt(file string) string {
 		return "/docs/" + name
 	}
 	if name, ok := strings.CutPrefix(file, consoleFolder); ok && path.Ext(name) == ".png" {
-		picture, _ := guideFiles.ReadFile(name) // a missing picture gets an address that answers 404
+		picture, _ := guideFiles.ReadFile(name) // a missing picture gets a URL that returns 404
 		return assetURL(name, picture)
 	}
 	return repositoryURL + file

@@ -23,7 +23,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Limits on the forms that wait for a sign-in. No one officer can use up the shared capacity.
+// Limits on saved forms. If an officer submits a form after their session has expired, the form is kept in memory while
+// they sign in again; see [savedForms]. The limits with "Own" in their names apply to each officer, so that one officer
+// cannot use up the shared capacity.
 const (
 	savedFormLifetime = time.Hour
 	maxSavedBytes     = 4 * maxOwnSavedBytes
@@ -32,7 +34,8 @@ const (
 	savedFormReadTime = time.Minute
 )
 
-// resumers show a withheld form again, by the route to which it was sent. Other forms are not saved.
+// resumers lists the forms that are saved if an officer submits them after the session has expired. Each key is a route
+// pattern. Its value is the handler that shows the filled-in form again after the officer has signed in.
 var resumers = map[string]func(*ui.Request) error{
 	"POST /reception":            casework.PostOpening,
 	"POST /cases/{case}":         casework.PostCommand,
@@ -47,21 +50,23 @@ var resumers = map[string]func(*ui.Request) error{
 	"POST /editor/file":          editor.CheckFile,
 }
 
-// savedForm is a form that was sent after its session had ended.
+// savedForm is a POST request that an officer sent after their session had expired. It is kept so that the officer can
+// sign in again without losing what they typed. The owner field holds the value of the officer's [ownerCookie], and
+// route is a key of [resumers].
 type savedForm struct {
 	owner, contentType string
 	route, path, query string
-	ref                string // the case, if the route has one
+	ref                string // the case in the URL, if the route has one
 	size               int64
-	body               []byte // nil while it is being read
+	body               []byte // nil until the body has been read
 	at                 time.Time
 }
 
-// savedForms keeps such forms, in this process's memory only, under tokens that cannot be guessed.
-// It takes a form only from a browser in which an officer has been signed in, and returns it to
-// nobody else.
+// savedForms keeps the forms that officers submit after their session has expired, so that signing in again does not
+// lose their input. Each form is stored under a random token, and only in this process's memory. A form is accepted
+// only from a browser in which an officer was signed in, and is returned only to that officer.
 type savedForms struct {
-	key     []byte // signs ownerCookie
+	key     []byte // the HMAC key for ownerCookie
 	mu      sync.Mutex
 	byToken map[string]*savedForm
 }
@@ -70,11 +75,14 @@ func newSavedForms() *savedForms {
 	return &savedForms{key: []byte(rand.Text()), byToken: map[string]*savedForm{}}
 }
 
-// ownerCookie says who was last signed in in a browser. It is signed, so a stranger can neither
-// fill the memory nor put a form of their own before an officer.
+// ownerCookie is the name of the cookie that identifies the officer who last signed in with a browser. It tells the
+// server whose form it is saving after the session has expired. The cookie is signed, so that a stranger can neither
+// fill the memory with forms nor have a forged form shown to an officer.
 const ownerCookie = "owner"
 
-// ownerOf returns the value of ownerCookie for an officer. It does not reveal who they are.
+// ownerOf returns the value of [ownerCookie] for an officer. The cookie outlives the session, so that the server knows
+// whose form it is saving after the session has expired. The value is a pseudonym followed by its signature, so it does
+// not reveal who the officer is.
 func (h *savedForms) ownerOf(who view.Identity) string {
 	id := h.sign("officer " + who.District + "/" + who.Officer)
 	return id + "." + h.sign("cookie "+id)
@@ -86,14 +94,16 @@ func (h *savedForms) sign(text string) string {
 	return hex.EncodeToString(mac.Sum(nil)[:16])
 }
 
-// markOwner gives ownerCookie to the browser of a signed-in officer.
+// markOwner sets a cookie that identifies the signed-in officer, unless the browser already has it. If the officer's
+// session expires and the browser then submits a form, the cookie lets the server save the form for this officer.
 func (h *savedForms) markOwner(w http.ResponseWriter, r *http.Request, who view.Identity) {
 	if owner := h.ownerOf(who); h.sender(r) != owner {
 		web.SetCookie(w, ownerCookie, owner, "/", 0)
 	}
 }
 
-// sender returns the ownerCookie of a request, or "" if it has none that is genuine.
+// sender identifies the officer who last signed in with the request's browser, even if the session has expired. It
+// returns the value of [ownerCookie], or "" if the cookie is missing or its signature is invalid.
 func (h *savedForms) sender(r *http.Request) string {
 	cookie, err := r.Cookie(ownerCookie)
 	if err != nil {
@@ -107,9 +117,11 @@ func (h *savedForms) sender(r *http.Request) string {
 	return cookie.Value
 }
 
-// save keeps the form of a request without a session, and returns the address to visit after signing in. If it fails
-// to keep the form, that page says so. Only a POST to a route in resumers is kept: any other request just gets its
-// own address back.
+// save keeps a submitted form if the user's session has expired, so that their input is not lost. It is called before a
+// redirect to the sign-in page, and returns the URL to open after sign-in.
+//
+// Only the forms in [resumers] are kept. For these, the URL shows the filled-in form again, or explains that the form
+// could not be saved. For any other request, save returns the request's own URL.
 func (h *savedForms) save(w http.ResponseWriter, r *http.Request) string {
 	if r.Method != http.MethodPost || resumers[r.Pattern] == nil {
 		return r.URL.RequestURI()
@@ -126,8 +138,8 @@ func (h *savedForms) save(w http.ResponseWriter, r *http.Request) string {
 		size:        r.ContentLength,
 		at:          time.Now(),
 	}
-	// Without an owner, the browser has shown no earlier sign-in, so the form could be a stranger's and nobody could
-	// take it back. No room can be reserved for a body of unknown length.
+	// Without an owner cookie, the form could come from a stranger, and no officer could retrieve it. A body of unknown
+	// length is refused too, because no space can be reserved for it.
 	if form.owner == "" || form.size < 0 {
 		return lostURL
 	}
@@ -136,7 +148,8 @@ func (h *savedForms) save(w http.ResponseWriter, r *http.Request) string {
 		return lostURL
 	}
 
-	// Read without the lock, because the sender may be slow. Not every connection supports deadlines.
+	// Read without holding the lock, because the sender may be slow. Ignore the deadline's error, because not every
+	// connection supports deadlines.
 	_ = http.NewResponseController(w).SetReadDeadline(form.at.Add(savedFormReadTime))
 	body := make([]byte, form.size)
 	_, err := io.ReadFull(r.Body, body)
@@ -144,13 +157,15 @@ func (h *savedForms) save(w http.ResponseWriter, r *http.Request) string {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	form.body = body
-	if err != nil { // without a form, the address of the token shows the same page as lostURL
+	if err != nil { // the returned URL then reports that the form was lost, like lostURL
 		delete(h.byToken, token)
 	}
 	return "/resume/" + token
 }
 
-// reserve makes room for a form before its body is read, and reports whether there was any.
+// reserve adds a form under token before the form's body is read, so that its size counts towards the memory limits. It
+// returns false and adds nothing if the form would exceed the overall limit or its owner's limits. It first discards
+// expired forms.
 func (h *savedForms) reserve(token string, form *savedForm) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -165,7 +180,7 @@ func (h *savedForms) reserve(token string, form *savedForm) bool {
 		}
 	}
 
-	// The sender states the size, so adding it to a total could overflow.
+	// Subtract instead of adding, because the client chooses the size, and a sum could overflow.
 	fits := form.size <= maxSavedBytes-allBytes && form.size <= maxOwnSavedBytes-ownBytes
 	if !fits || ownForms >= maxOwnSavedForms {
 		return false
@@ -174,7 +189,8 @@ func (h *savedForms) reserve(token string, form *savedForm) bool {
 	return true
 }
 
-// take removes and returns the form under a token. It returns nil if the officer has none there, or it has expired.
+// take removes and returns the form that is saved under token. It returns nil if there is no such form, if the form has
+// expired, or if it belongs to another officer.
 func (h *savedForms) take(token string, who view.Identity) *savedForm {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -187,7 +203,11 @@ func (h *savedForms) take(token string, who view.Identity) *savedForm {
 	return form
 }
 
-// resumeForm shows a saved form as it was sent, with its files. It records nothing.
+// resumeForm gives an officer back a form that was submitted after their session had expired. The form was saved, and
+// the officer has now signed in again.
+//
+// resumeForm rebuilds the original POST request, including uploaded files, and passes it to the form's handler. It sets
+// req.Withheld, which tells the handler to show the filled-in form without acting on it.
 func (s *server) resumeForm(req *ui.Request) error {
 	form := s.savedForms.take(req.R.PathValue("token"), req.User)
 	if form == nil {

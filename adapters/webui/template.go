@@ -32,24 +32,27 @@ var (
 
 var templateFolder, _ = fs.Sub(templateFiles, "templates") // the name is valid
 
-// templates are one set, so a page can use the parts that another area defines.
+// templates holds the templates of all pages in one set, so that any page can use a template that another folder
+// defines.
 var templates = web.NewTemplates(templateFolder, template.FuncMap{
 	"effect":     casework.NewEffectRow,
 	"linkedHead": linkedHead,
 })
 
-// assetPrefix is the path of the style sheet, the script, the icon and the guide's pictures. Their names
-// contain a hash of their content, so browsers can cache them for ever.
+// assetPrefix is the URL path under which the style sheet, the script, the icon and the guide's pictures are served.
+// Each file's name contains a hash of its content, so browsers can cache the file for ever.
 const assetPrefix = "/assets/"
 
-// assetURL returns the address of an asset.
+// assetURL returns the URL of a static file. The URL includes a hash of the content, so that it changes when the file
+// does. For example, "console.css" becomes something like "/assets/console.1a2b3c4d5e6f.css".
 func assetURL(name string, content []byte) string {
 	sum := sha256.Sum256(content)
 	ext := path.Ext(name)
 	return assetPrefix + strings.TrimSuffix(path.Base(name), ext) + "." + hex.EncodeToString(sum[:6]) + ext
 }
 
-// servedAssets returns the assets by URL, and the HTML that links to those that every page needs.
+// servedAssets returns the contents of all static files, keyed by URL. It also returns the HTML elements with which a
+// page loads the style sheet, the icon and the script. Both results are computed once.
 var servedAssets = sync.OnceValues(func() (files map[string][]byte, head template.HTML) {
 	files = map[string][]byte{}
 	add := func(name string, content []byte) string {
@@ -58,9 +61,9 @@ var servedAssets = sync.OnceValues(func() (files map[string][]byte, head templat
 		return address
 	}
 
-	pictures, _ := fs.Glob(guideFiles, "guide/pictures/*.png") // the pattern is valid
+	pictures, _ := fs.Glob(guideFiles, "guide/pictures/*.png") // cannot fail, because the pattern is valid
 	for _, name := range pictures {
-		picture, _ := guideFiles.ReadFile(name) // an embedded file can be read
+		picture, _ := guideFiles.ReadFile(name) // reading an embedded file cannot fail
 		add(name, picture)
 	}
 
@@ -72,7 +75,8 @@ var servedAssets = sync.OnceValues(func() (files map[string][]byte, head templat
 <script type="module" src="` + js + `"></script>`)
 })
 
-// linkedHead returns the head elements of a page that the server delivers.
+// linkedHead returns the HTML elements that load the style sheet, the icon and the script. Templates call it inside a
+// page's head element.
 func linkedHead() template.HTML {
 	_, head := servedAssets()
 	return head
@@ -90,8 +94,8 @@ func serveAsset(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, path.Base(r.URL.Path), time.Time{}, bytes.NewReader(content))
 }
 
-// styleSheet returns the complete style sheet: the shared base, the picture of a case, the process map, the slips,
-// and the files of static/style in the order of their names.
+// styleSheet returns the CSS for all pages. It concatenates the base style, the styles of case timelines, process maps
+// and printed forms, and then the files in static/style in name order.
 func styleSheet() string {
 	var sheet strings.Builder
 	sheet.WriteString(web.Style)
@@ -99,9 +103,9 @@ func styleSheet() string {
 	sheet.WriteString(render.MapStyle)
 	sheet.WriteString(slip.Style)
 
-	names, _ := fs.Glob(styleFiles, "static/style/*.css") // the pattern is valid
+	names, _ := fs.Glob(styleFiles, "static/style/*.css") // cannot fail, because the pattern is valid
 	for _, name := range names {
-		rules, _ := styleFiles.ReadFile(name) // an embedded file can be read
+		rules, _ := styleFiles.ReadFile(name) // reading an embedded file cannot fail
 		sheet.Write(rules)
 	}
 	return sheet.String()

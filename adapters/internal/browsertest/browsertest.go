@@ -1,5 +1,5 @@
-// Package browsertest lets a test use pages in a real Chromium as a person does: it finds buttons
-// and inputs by the words on the screen. Every method fails the test if it cannot do its work.
+// Package browsertest drives a real Chromium browser, for tests of the web pages. Like a person, a test finds buttons
+// and inputs by the text on the screen. Methods fail the test instead of returning errors.
 //
 //	b := browsertest.Start(t)
 //	b.Open(server.URL + "/editor")
@@ -32,15 +32,16 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-// Browser is one tab, 1366 pixels wide, that asks for Vietnamese. It is not safe for concurrent use.
+// Browser controls one Chromium tab for a test. The window is initially 1366 by 900 pixels, and the browser's language
+// is Vietnamese. A Browser is not safe for concurrent use.
 type Browser struct {
 	t         testing.TB
 	ctx       context.Context
 	noScripts bool
 }
 
-// Chromium returns the path of the browser. It skips the test in the everyday run, or if there is no browser.
-// It prefers the headless shell, which starts in a fraction of the time.
+// Chromium returns the path of an installed Chromium or Chrome executable. It prefers the headless shell, which starts
+// much faster. It skips the test if no browser is installed, or if the test was built without the "full" tag.
 func Chromium(t testing.TB) string {
 	t.Helper()
 	testenv.NeedFull(t)
@@ -53,8 +54,8 @@ func Chromium(t testing.TB) string {
 	return ""
 }
 
-// FromNPM returns the path of a file in an npm package that test.sh has installed. It skips the test if there is none,
-// and in the everyday run.
+// FromNPM returns the path of a file in the named npm package, which test.sh installs in the repository's .cache
+// directory. It skips the test if the file is missing, or if the test was built without the "full" tag.
 func FromNPM(t testing.TB, name, file string) string {
 	t.Helper()
 	testenv.NeedFull(t)
@@ -66,17 +67,18 @@ func FromNPM(t testing.TB, name, file string) string {
 	return path
 }
 
-// timeout is the longest that one action may take on a busy machine.
+// timeout limits one browser action. It is generous, to allow for a busy machine.
 const timeout = time.Minute
 
-// Start starts a browser, which ends with the test. It skips the test when [Chromium] or [FontEnv] does.
+// Start starts a browser, which is closed when the test ends. It skips the test if Chromium or the test fonts are not
+// installed, or if the test was built without the "full" tag.
 func Start(t testing.TB) *Browser {
 	t.Helper()
 	return start(t)
 }
 
-// StartTrusting is [Start] on a machine where somebody has installed a root certificate (DER). It also skips the test
-// unless the machine runs Linux and has the program certutil of NSS.
+// StartTrusting is like [Start], but the browser also trusts the given DER-encoded root certificate. It skips the test
+// unless the machine runs Linux and has NSS's certutil program.
 func StartTrusting(t testing.TB, root []byte) *Browser {
 	t.Helper()
 	if runtime.GOOS != "linux" {
@@ -84,7 +86,7 @@ func StartTrusting(t testing.TB, root []byte) *Browser {
 	}
 	testenv.Program(t, "certutil")
 
-	// On Linux, Chromium takes the user's certificates from this database under the home folder.
+	// On Linux, Chromium reads the user's certificates from this database in the home directory.
 	home := t.TempDir()
 	database := filepath.Join(home, ".pki", "nssdb")
 	if err := os.MkdirAll(database, 0o700); err != nil {
@@ -118,7 +120,7 @@ func start(t testing.TB, more ...chromedp.ExecAllocatorOption) *Browser {
 	ctx, closeTab := chromedp.NewContext(ctx)
 	t.Cleanup(closeTab)
 
-	// The browser lives as long as the context of its first action, so this one has no timeout.
+	// Set no timeout on the first action, because the browser is closed when that action's context ends.
 	b := &Browser{t: t, ctx: ctx}
 	b.check(chromedp.Do(ctx, chromedp.EmulateViewport(1366, 900)))
 	return b
@@ -140,7 +142,7 @@ func run[T any](b *Browser, action chromedp.Action[T]) T {
 	return result
 }
 
-// Scripts says whether the pages opened from now on run their scripts. At first they do.
+// Scripts enables or disables JavaScript in the pages that are opened from now on. It is enabled initially.
 func (b *Browser) Scripts(on bool) {
 	b.t.Helper()
 	b.noScripts = !on
@@ -155,19 +157,20 @@ func (b *Browser) Open(address string) {
 	run(b, chromedp.Navigate(address))
 }
 
-// Eval returns the value of a JavaScript expression, or of the promise that it gives, as text.
+// Eval evaluates a JavaScript expression in the page, and returns its value as a string. If the value is a promise,
+// Eval waits for its result.
 func (b *Browser) Eval(expression string) string {
 	b.t.Helper()
 	return run(b, chromedp.Evaluate[string]("Promise.resolve("+expression+").then(String)", chromedp.EvalAwaitPromise))
 }
 
-// Text returns the visible text of the page, with single spaces.
+// Text returns the visible text of the page, with each run of white space replaced by one space.
 func (b *Browser) Text() string {
 	b.t.Helper()
 	return strings.Join(strings.Fields(b.Eval("document.body.innerText")), " ")
 }
 
-// Expect checks that the page shows each of the texts.
+// Expect fails the test unless the page's visible text contains each of the given strings.
 func (b *Browser) Expect(texts ...string) {
 	b.t.Helper()
 	shown := b.Text()
@@ -178,13 +181,17 @@ func (b *Browser) Expect(texts ...string) {
 	}
 }
 
-// The elements that a person clicks, and those that they fill in.
+// CSS selectors for the elements that a user can click, and for those that a user can fill in.
 const (
 	clickable = "a, button, summary, [type=checkbox], [type=radio]"
 	fillable  = "input:not([type=hidden]), textarea, select"
 )
 
-// find returns the first visible element of a kind that has this name, or else whose name begins so.
+// find returns a JavaScript expression for the first visible element with the given name. The kind parameter is a CSS
+// selector for the candidates. An element's name is its ARIA label, its label or its text.
+//
+// If there is no exact match, find accepts an element whose name begins with the given name. If nothing matches, find
+// fails the test.
 func (b *Browser) find(kind, name string) chromedp.JSPath {
 	b.t.Helper()
 	path := fmt.Sprintf(`((name) => {
@@ -198,13 +205,15 @@ func (b *Browser) find(kind, name string) chromedp.JSPath {
 	return chromedp.JSPath(path)
 }
 
-// Click clicks something that stays on the page, such as a checkbox or a summary element.
+// Click clicks the element with the given label or text, such as a checkbox. It does not wait for a new page; use
+// [Browser.Submit] for that.
 func (b *Browser) Click(name string) {
 	b.t.Helper()
 	run(b, chromedp.Click(b.find(clickable, name)))
 }
 
-// Submit clicks a button or a link, and waits for the next page. It opens in this tab, whatever its target.
+// Submit clicks the button or link with the given text, and waits for the next page to load. The page opens in this tab
+// even if the link or form has a target attribute.
 func (b *Browser) Submit(name string) {
 	b.t.Helper()
 	element := b.find(clickable, name)
@@ -212,7 +221,8 @@ func (b *Browser) Submit(name string) {
 	b.navigate(chromedp.Click(element))
 }
 
-// Download clicks a link, and returns the name and the content of the file that the browser saves.
+// Download clicks the link with the given text, waits for the download to finish, and returns the saved file's name and
+// content.
 func (b *Browser) Download(link string) (name, content string) {
 	b.t.Helper()
 	folder := b.t.TempDir()
@@ -239,7 +249,8 @@ func (b *Browser) Download(link string) (name, content string) {
 	return "", ""
 }
 
-// navigate runs an action and waits for the page that it opens.
+// navigate runs a browser action, such as a click, and waits until the page that it opens has loaded. If that page
+// redirects immediately with a meta refresh, navigate also waits for the redirect.
 func (b *Browser) navigate(action chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
 	ctx, cancel := context.WithTimeout(b.ctx, timeout)
@@ -247,7 +258,7 @@ func (b *Browser) navigate(action chromedp.Action[chromedp.Void]) {
 	_, err := chromedp.RunResponse(ctx, action)
 	b.check(err)
 
-	// A page that has shown progress may lead on by itself. While it does, the expression can fail.
+	// A progress page may redirect by itself. Ignore errors from the expression, which can fail during the redirect.
 	const hasArrived = `document.readyState === "complete" && !document.querySelector("meta[content^='0; url=']")`
 	for {
 		if isThere, _ := chromedp.Run(ctx, chromedp.Evaluate[bool](hasArrived)); isThere {
@@ -260,13 +271,14 @@ func (b *Browser) navigate(action chromedp.Action[chromedp.Void]) {
 	}
 }
 
-// namedKeys are the keys that [Browser.Press] knows by name.
+// namedKeys maps the key names that [Browser.Press] accepts to chromedp's key codes.
 var namedKeys = map[string]string{
 	"Enter": kb.Enter, "Tab": kb.Tab, "Space": " ", "Escape": kb.Escape, "ArrowUp": kb.ArrowUp, "ArrowDown": kb.ArrowDown,
 }
 
-// Press presses Enter, Tab, Space, Escape, ArrowUp or ArrowDown, or types any other text. After
-// Enter it waits for the next page, unless the focused element is one that opens none.
+// Press presses the named key: "Enter", "Tab", "Space", "Escape", "ArrowUp" or "ArrowDown". Any other string is typed
+// as text. After Enter, Press waits for the next page to load, unless the focused element does not navigate (a
+// textarea, for example).
 func (b *Browser) Press(key string) {
 	b.t.Helper()
 	press := chromedp.KeyEvent(cmp.Or(namedKeys[key], key))
@@ -277,7 +289,8 @@ func (b *Browser) Press(key string) {
 	run(b, press)
 }
 
-// TabTo presses Tab until the control with this name has the focus.
+// TabTo presses Tab until the control with the given label or text has the focus. It fails the test if the control
+// cannot be reached with the keyboard.
 func (b *Browser) TabTo(name string) {
 	b.t.Helper()
 	const maxPresses = 300
@@ -291,13 +304,13 @@ func (b *Browser) TabTo(name string) {
 	b.t.Fatalf("the Tab key does not reach %q", name)
 }
 
-// Resize sets the size of the window, in pixels. [Browser.Inspect] sets it back to 1366 by 900.
+// Resize sets the size of the window, in pixels. [Browser.Inspect] resets the size to 1366 by 900.
 func (b *Browser) Resize(width, height int) {
 	b.t.Helper()
 	run(b, chromedp.EmulateViewport(int64(width), int64(height)))
 }
 
-// Controls counts the visible links, buttons and inputs of the page, apart from those in an SVG.
+// Controls returns the number of visible links, buttons and inputs on the page, excluding those inside an SVG image.
 func (b *Browser) Controls() int {
 	b.t.Helper()
 	const script = `[...document.querySelectorAll(%q)].filter((e) => e.checkVisibility() && !e.closest("svg")).length`
@@ -306,8 +319,8 @@ func (b *Browser) Controls() int {
 	return count
 }
 
-// Type replaces the content of the input with this label, as if the text were pasted. For a
-// select, text is the beginning of an option. For a date it is like 2026-12-31.
+// Type replaces the content of the input that has the given label, as if the text were pasted in. In a select element,
+// it chooses the first option that begins with the text. A date input takes text such as "2026-12-31".
 func (b *Browser) Type(label, text string) {
 	b.t.Helper()
 	b.Eval(fmt.Sprintf(`((e, text) => {
@@ -317,14 +330,14 @@ func (b *Browser) Type(label, text string) {
 	})(%s, %q)`, b.find(fillable, label), text))
 }
 
-// Upload chooses files for the input with this label.
+// Upload selects the files at the given paths in the file input that has the given label.
 func (b *Browser) Upload(label string, paths ...string) {
 	b.t.Helper()
 	run(b, chromedp.SetUploadFiles(b.find("[type=file]", label), paths))
 }
 
-// Print prints the page on the paper that its style sheet asks for, and returns the number of sheets. If
-// MOTCUA_TEST_PICTURES names a folder, it saves NAME.pdf there.
+// Print prints the page to PDF, using the paper size from its style sheet, and returns the number of sheets. If the
+// environment variable MOTCUA_TEST_PICTURES names a directory, Print saves the PDF there as name + ".pdf".
 func (b *Browser) Print(name string) (sheets int) {
 	b.t.Helper()
 	printed, err := chromedp.Call(b.ctx, page.PrintToPDF, page.PrintToPDFParams{PreferCSSPageSize: new(true)})
@@ -336,7 +349,8 @@ func (b *Browser) Print(name string) (sheets int) {
 	return bytes.Count(printed.Data, []byte("/Type /Page\n"))
 }
 
-// Inspect reports the [Browser.Faults] of the page as errors of the test.
+// Inspect checks the page's accessibility and layout with [Browser.Problems], and reports each problem as a test error.
+// The name identifies the page in error messages and screenshots.
 func (b *Browser) Inspect(name string) {
 	b.t.Helper()
 	for _, diag := range b.Problems(name) {
@@ -344,9 +358,12 @@ func (b *Browser) Inspect(name string) {
 	}
 }
 
-// Problems returns what axe-core finds on the page, and whether the page is wider than a phone or a
-// desktop. If MOTCUA_TEST_PICTURES names a folder, it saves NAME-390.png and NAME-1366.png there. It leaves the window
-// at 1366 by 900, and skips the test if axe-core is not installed.
+// Problems returns the accessibility and layout problems of the current page. It runs the axe-core accessibility
+// checker, and checks for horizontal overflow at the widths of a phone and a desktop. It leaves the window at 1366 by
+// 900, and skips the test if axe-core is not installed.
+//
+// If the environment variable MOTCUA_TEST_PICTURES names a directory, Problems saves a screenshot there for each width,
+// such as name + "-390.png".
 func (b *Browser) Problems(name string) (diags []string) {
 	b.t.Helper()
 	for _, width := range []int{390, 1366} {
@@ -363,7 +380,7 @@ func (b *Browser) Problems(name string) (diags []string) {
 
 	axe, err := os.ReadFile(FromNPM(b.t, "axe-core", "axe.min.js"))
 	b.check(err)
-	if b.noScripts { // axe needs timers
+	if b.noScripts { // axe-core needs JavaScript timers
 		b.Scripts(true)
 		defer b.Scripts(false)
 	}

@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// fontConfig configures fontconfig, through which Chromium finds fonts on Linux. It takes two folders of fonts and
-// one for the cache.
+// fontConfig is the template of a configuration file for fontconfig, through which Chromium finds fonts on Linux. Its
+// arguments are two font directories and a cache directory.
 const fontConfig = `<fontconfig>
   <dir>%s</dir>
   <dir>%s</dir>
@@ -20,9 +20,9 @@ const fontConfig = `<fontconfig>
 </fontconfig>
 `
 
-// FontEnv returns an environment variable, as NAME=VALUE, that hides the machine's fonts from a browser, so that a page
-// has the same size everywhere. The browser gets Noto Sans, which the style sheet asks for, and DejaVu for everything
-// else. FontEnv skips the test if their npm packages are not installed.
+// FontEnv returns an environment variable, as NAME=VALUE, that gives a browser a fixed set of fonts instead of the
+// machine's. This makes a page's layout the same on every machine. The fonts are Noto Sans, which the style sheet asks
+// for, and DejaVu for everything else. FontEnv skips the test if their npm packages are not installed.
 func FontEnv(t testing.TB) string {
 	t.Helper()
 	noto := FromNPM(t, "@expo-google-fonts/noto-sans", ".")

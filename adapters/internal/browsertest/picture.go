@@ -13,10 +13,12 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// maxPictureSize is the most bytes that a picture may add to the repository and the program.
+// maxPictureSize is the maximum size of a screenshot in bytes. Screenshots add to the size of both the repository and
+// the program.
 const maxPictureSize = 100_000
 
-// SavePicture saves what the window shows as a small PNG file, for the documentation.
+// SavePicture saves a screenshot of the window as a 256-colour PNG file, for use in the documentation. It reports a
+// test error if the file exceeds 100 kB.
 func (b *Browser) SavePicture(file string) {
 	b.t.Helper()
 	full, err := png.Decode(bytes.NewReader(run(b, chromedp.CaptureScreenshot())))
@@ -31,7 +33,8 @@ func (b *Browser) SavePicture(file string) {
 	b.check(os.WriteFile(file, small.Bytes(), 0o600))
 }
 
-// reduceColours redraws a picture in its 256 most frequent colours, which makes its file much smaller.
+// reduceColours returns a copy of an image that uses only its 256 most frequent colours, which makes the PNG file much
+// smaller.
 func reduceColours(full image.Image) *image.Paletted {
 	count := map[color.Color]int{}
 	for y := range full.Bounds().Dy() {

@@ -1,4 +1,5 @@
-// Package mailtest runs an SMTP server on this machine, for tests.
+// Package mailtest runs a local SMTP server, for tests of code that sends e-mail. The server records the messages that
+// it receives.
 //
 //	server := mailtest.Start(t)
 //	sender, err := mail.NewSender(server.URL, "motcua@ward.example")
@@ -26,14 +27,20 @@ import (
 	"github.com/emersion/go-smtp"
 )
 
-// Password is the password that a [Server] accepts. The server refuses every recipient whose address begins with
-// "nobody", defers those that begin with "later", and refuses all if the client has greeted it with a name that has
-// no dot. An address such as "rcpt-550-5.1.0@…" or "data-554-5.7.1@…" gets that answer at that step.
+// Password is the only password that a [Server] accepts.
 const Password = "smtp-s3cret"
 
-// Server is an SMTP server that keeps what it is sent.
+// Server is an SMTP server that records the messages it receives. A test can provoke a failure through the recipient's
+// address:
+//
+//   - An address that begins with "nobody" is rejected permanently (550).
+//   - An address that begins with "later" is rejected temporarily (450).
+//   - An address such as "rcpt-550-5.1.0@…" or "data-554-5.7.1@…" gets those status codes in reply to RCPT or DATA.
+//
+// Like many real servers, it rejects all mail from a client that does not greet it with a full host name (one with a
+// dot).
 type Server struct {
-	// URL is its address, with a user and the password.
+	// URL is the server's address, including a user name and the password.
 	URL string
 
 	t        testing.TB
@@ -45,14 +52,14 @@ type Server struct {
 	messages []Message
 }
 
-// Message is a decoded e-mail.
+// Message is an e-mail that a [Server] has received, with its headers and text decoded.
 type Message struct{ ID, From, To, ReplyTo, Subject, Text string }
 
-// Start starts a server, which stops with the test.
+// Start starts a server without TLS. The server is stopped when the test ends.
 func Start(t testing.TB) *Server { return StartTLS(t, "smtp", nil) }
 
-// StartTLS is [Start] for a server that takes a password only over TLS: after STARTTLS with the scheme smtp, and
-// from the start with smtps.
+// StartTLS is like [Start], but the server accepts a password only over TLS. With the scheme "smtp", the client must
+// use STARTTLS. With "smtps", the connection uses TLS from the start.
 func StartTLS(t testing.TB, scheme string, config *tls.Config) *Server {
 	s := &Server{t: t, address: "127.0.0.1:0", tls: config, URL: scheme + "://motcua:" + Password + "@"}
 	s.Resume()
@@ -61,10 +68,10 @@ func StartTLS(t testing.TB, scheme string, config *tls.Config) *Server {
 	return s
 }
 
-// Stop closes the server's port.
+// Stop closes the server's port, for example to simulate an outage.
 func (s *Server) Stop() { s.stop() }
 
-// Resume opens the port again after [Server.Stop].
+// Resume starts listening again after [Server.Stop], on the same port as before.
 func (s *Server) Resume() {
 	s.t.Helper()
 	listener, err := (&net.ListenConfig{}).Listen(s.t.Context(), "tcp", s.address)
@@ -75,7 +82,7 @@ func (s *Server) Resume() {
 	if strings.HasPrefix(s.URL, "smtps:") {
 		listener = tls.NewListener(listener, s.tls)
 	}
-	s.address = listener.Addr().String() // the first call gets a free port, which later calls open again
+	s.address = listener.Addr().String() // the first call picks a free port, and later calls reuse it
 
 	newSession := func(conn *smtp.Conn) (smtp.Session, error) { return &session{server: s, conn: conn}, nil }
 	server := smtp.NewServer(smtp.BackendFunc(newSession))
@@ -85,19 +92,19 @@ func (s *Server) Resume() {
 
 	s.stop = func() {
 		_ = server.Close()
-		_ = listener.Close() // the server does not know of it until Serve has begun
+		_ = listener.Close() // server.Close misses the listener if Serve has not started yet
 	}
-	go func() { _ = server.Serve(listener) }() // it runs until s.stop is called
+	go func() { _ = server.Serve(listener) }() // runs until s.stop is called
 }
 
-// Messages returns all that the server has accepted, in order.
+// Messages returns the messages that the server has received so far, oldest first.
 func (s *Server) Messages() []Message {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.Clone(s.messages)
 }
 
-// SignIns counts the attempts to sign in, right or wrong.
+// SignIns returns the number of authentication attempts so far, including failed attempts.
 func (s *Server) SignIns() int { return int(s.signIns.Load()) }
 
 type session struct {
@@ -140,7 +147,9 @@ func (s *session) Rcpt(to string, _ *smtp.RcptOptions) error {
 	return s.scripted("rcpt")
 }
 
-// scripted returns the answer that the recipient's address names for a step, or nil.
+// scripted returns the SMTP error that a test has requested through the recipient's address, or nil if there is none
+// for this step. The step is "rcpt" or "data". For example, the address "rcpt-550-5.1.0@example.com" makes the "rcpt"
+// step fail with the codes 550 and 5.1.0.
 func (s *session) scripted(step string) error {
 	var code int
 	var enhanced smtp.EnhancedCode
@@ -150,8 +159,9 @@ func (s *session) scripted(step string) error {
 	return &smtp.SMTPError{Code: code, EnhancedCode: enhanced, Message: "as scripted"}
 }
 
-// Data decodes and records a message, unless its header cannot be parsed or the test has scripted a failure for this
-// step. If the text, the sender or the subject cannot be decoded, it records the message and returns the error.
+// Data handles the SMTP DATA command by decoding the message and recording it for [Server.Messages]. Nothing is
+// recorded if the header cannot be parsed, or if the recipient's address requests a failure at this step. If the text,
+// sender or subject cannot be decoded, Data records the message anyway and returns the error.
 func (s *session) Data(r io.Reader) error {
 	received, err := mail.ReadMessage(r)
 	if err != nil {

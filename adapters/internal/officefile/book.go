@@ -1,6 +1,6 @@
-// Package officefile reads the text of office files: workbooks of every age, Word documents, and
-// plain text in the encodings that offices use. Memory and time are bounded whatever a file
-// contains. What the text means is for the packages that call it.
+// Package officefile extracts the text from uploaded spreadsheets, Word documents and text files. Packages annex and
+// memberimport call it to import procedures and staff lists, and they interpret the text. Uploads are untrusted, so the
+// package limits the memory and time that a file can consume.
 //
 // Each reader, such as [ReadXLSX] or [ReadHTML], returns a [Book] with the raw text of the cells. [Decode] turns the
 // bytes of a text file into a string, and [Clean] prepares the text of a cell for display and comparison.
@@ -12,62 +12,66 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// MaxFile is the most bytes that a caller should read of a file.
+// MaxFile is the maximum size of an input file, in bytes. Callers should reject larger files.
 const MaxFile = 32 << 20
 
-// Limits on the content of a file. The largest real lists of dossiers reach a tenth of them.
+// Limits on the content of a file, which keep a malicious upload from exhausting memory.
 const (
 	maxUnzip   = 128 << 20 // bytes after unpacking
 	maxText    = 32 << 20  // bytes of text kept from a file
-	maxToken   = 4 << 20   // bytes of one tag or one text in XML or HTML; a tag's attributes take many times that
+	maxToken   = 4 << 20   // bytes of one XML or HTML token; parsing a tag's attributes needs many times its size
 	maxCells   = 2 << 20   // cells kept from a file, in all its sheets together
-	maxCell    = 1 << 20   // bytes of one cell; Excel allows 32,767 letters
+	maxCell    = 1 << 20   // bytes of one cell; Excel allows 32,767 characters
 	maxColumns = 256       // columns beyond this are ignored
-	maxParts   = 10_000    // files in an archive, and relationships of one of them
-	maxSheets  = 1000      // sheets that a workbook lists
+	maxParts   = 10_000    // files in a ZIP archive, and links from one such file to others
+	maxSheets  = 1000      // sheets in a workbook
 )
 
-// Whatever else a book keeps counts towards maxCells, as the number of cells that take about the same memory.
+// Rows, merged cells and sheets use memory too, so they also count towards maxCells. Each cost is the number of cells
+// that use about the same amount of memory.
 const (
 	rowCost   = 2
 	mergeCost = 2
 	sheetCost = 8
 )
 
-// stringOverhead is the memory that a string takes besides its bytes. It makes empty strings count towards maxText.
+// stringOverhead is the size of a string header in bytes. It is added to the length of each string in a workbook's
+// string table, so that even empty strings count towards maxText.
 const stringOverhead = 16
 
-// The errors of a file that exceeds a limit, and of one that cannot be read to its end.
+// ErrLarge means that a file exceeds a size limit. ErrDamaged means that a file is malformed or truncated.
 var (
 	ErrLarge   = i18n.NewError("the file is too large; split it into several")
 	ErrDamaged = i18n.NewError("the file is damaged or truncated; export it again")
 )
 
-// Book is the text of a file in any format: its sheets with their non-empty rows.
+// Book holds the text extracted from a file, as sheets of rows. All file formats are converted to this form. Empty rows
+// are omitted. The zero value is an empty book, ready for [Book.Put].
 type Book struct {
 	Sheets      []Sheet
-	active      int // the index of the sheet being read
-	cells, text int // cells and bytes of text kept so far
+	active      int // index in Sheets of the sheet being filled
+	cells, text int // cells and bytes of text stored so far, for checkSize
 }
 
-// Sheet is a sheet of a workbook, a table of a web page, or a whole text.
+// Sheet is one table of text in a [Book]. It holds a spreadsheet's sheet, an HTML table, or a whole Word or CSV file.
 type Sheet struct {
 	Name   string
 	Rows   []Row
 	Merged []MergedCell
-	// IsHidden is set for a sheet that a spreadsheet program does not show, and Hidden holds
-	// the lines of such rows.
+	// IsHidden is true if a spreadsheet program hides the whole sheet. Hidden is the set of line numbers of the hidden
+	// rows, which are still included in Rows.
 	IsHidden bool
 	Hidden   map[int]bool
 }
 
-// Row holds the raw text of each cell. Line is its number in the sheet, from 1.
+// Row is one row of a [Sheet]. Line is the row's number in the sheet, starting at 1. Cells holds the raw text of each
+// cell, indexed by column.
 type Row struct {
 	Line  int
 	Cells []string
 }
 
-// checkSize returns [ErrLarge] once the book has spent its budget of cells or of text.
+// checkSize returns [ErrLarge] if the book holds more than maxCells cells or maxText bytes of text.
 func (b *Book) checkSize() error {
 	if b.cells > maxCells || b.text > maxText {
 		return ErrLarge
@@ -75,7 +79,8 @@ func (b *Book) checkSize() error {
 	return nil
 }
 
-// bounded returns a visitor that ends a walk as soon as the book is too large.
+// bounded wraps visit, a callback that parses XML or HTML tokens into b. The wrapper checks b's size after each token,
+// and returns [ErrLarge] to stop parsing as soon as b exceeds a limit.
 func (b *Book) bounded(visit func(*markup) error) func(*markup) error {
 	return func(token *markup) error {
 		if err := visit(token); err != nil {
@@ -85,7 +90,8 @@ func (b *Book) bounded(visit func(*markup) error) func(*markup) error {
 	}
 }
 
-// set writes a cell and returns by how many cells the row grew.
+// set stores text in the given column, and grows the row with empty cells if it is too short. It returns the number of
+// cells added.
 func (r *Row) set(column int, text string) (added int) {
 	added = max(column+1-len(r.Cells), 0)
 	r.Cells = append(r.Cells, make([]string, added)...)
@@ -93,17 +99,18 @@ func (r *Row) set(column int, text string) (added int) {
 	return added
 }
 
-// MergedCell is a cell merged over the lines From and To, inclusive. Each of its rows holds its text.
+// MergedCell describes a cell that spans several rows of a [Sheet]. From and To are its first and last line numbers,
+// and Column counts from 0. The cell's text is repeated in each of those rows that the sheet stores.
 type MergedCell struct{ Column, From, To int }
 
-// addSheet starts a new sheet and makes it current.
+// addSheet appends an empty sheet to the book. Later calls of [Book.Put] write to that sheet.
 func (b *Book) addSheet(name string) {
 	b.active = len(b.Sheets)
 	b.Sheets = append(b.Sheets, Sheet{Name: name})
 	b.cells += sheetCost
 }
 
-// current returns the sheet being read, adding one if there is none.
+// current returns the sheet being filled. If the book has no sheet yet, current adds an unnamed sheet.
 func (b *Book) current() *Sheet {
 	if len(b.Sheets) == 0 {
 		b.addSheet("")
@@ -111,7 +118,8 @@ func (b *Book) current() *Sheet {
 	return &b.Sheets[b.active]
 }
 
-// hide records that a line of the current sheet is hidden or filtered out.
+// hide marks the row with the given line number as hidden in the sheet being filled. It is called for rows that the
+// user has hidden or filtered out. The mark takes memory, so it counts as one cell towards the book's size limit.
 func (b *Book) hide(line int) {
 	sheet := b.current()
 	if sheet.Hidden == nil {
@@ -121,15 +129,17 @@ func (b *Book) hide(line int) {
 	b.cells++
 }
 
-// merge records a merged cell in the current sheet.
+// merge records that a cell spans several rows of the sheet being filled. A later call of fillMerged copies the cell's
+// text into those rows.
 func (b *Book) merge(m MergedCell) {
 	s := b.current()
 	s.Merged = append(s.Merged, m)
 	b.cells += mergeCost
 }
 
-// Put writes a cell of the current sheet. Lines must come in order; columns count from
-// 0. The error is [ErrLarge].
+// Put stores the text of one cell in the sheet being filled. The line parameter is the row's number, counted from 1;
+// rows must be stored in ascending order. Columns count from 0. Put ignores empty text, and columns outside the range 0
+// to 255. It returns [ErrLarge] if the cell or the book exceeds a size limit.
 func (b *Book) Put(line, column int, text string) error {
 	if text == "" || column < 0 || column >= maxColumns {
 		return nil
@@ -149,7 +159,9 @@ func (b *Book) Put(line, column int, text string) error {
 	return b.checkSize()
 }
 
-// fillMerged copies the text of each merged cell into the rows that it covers. It adds no row that was not stored.
+// fillMerged copies the text of each vertically merged cell from its top row into the other rows that it spans. Readers
+// call it after parsing a file, because files store that text only once. Empty rows are not stored, and so get no copy.
+// It returns [ErrLarge] if the copies make the book too large.
 func (b *Book) fillMerged() error {
 	for _, sheet := range b.Sheets {
 		rows := sheet.Rows
@@ -163,8 +175,8 @@ func (b *Book) fillMerged() error {
 
 			text := rows[top].Cells[merged.Column]
 			for i := top + 1; i < len(rows) && rows[i].Line <= merged.To; i++ {
-				// A copy counts even if its row does not grow, because ranges may overlap. Its text counts too, because
-				// the caller will clean and keep each copy.
+				// Count each copy as a cell even if the row does not grow, because overlapping ranges could otherwise
+				// cause unlimited work. Count its text too, because the caller will clean and keep each copy.
 				added := rows[i].set(merged.Column, text)
 				b.cells += max(added, 1)
 				b.text += len(text)

@@ -5,10 +5,11 @@ import (
 	"strings"
 )
 
-// ReadPackage reads a Word document (.docx) or, if the file is not one, a workbook as [ReadXLSX]
-// does. A document becomes one sheet, in which each paragraph outside tables and each row of a
-// table is a line. Text that a tracked change inserts is included, and text that one deletes is not.
-// A paragraph of an automatic list begins with its number. Bullets are left out.
+// ReadPackage extracts the text of a Word document (.docx). Any other ZIP archive is passed to [ReadXLSX].
+//
+// The document becomes one sheet. Each table row becomes a row of the sheet, and so does each paragraph outside a
+// table. Tracked changes are treated as accepted. A paragraph in a numbered list begins with its number, but bullets
+// are omitted.
 func ReadPackage(content []byte) (*Book, error) {
 	zipped, err := openArchive(content)
 	if err != nil {
@@ -43,45 +44,48 @@ func ReadPackage(content []byte) (*Book, error) {
 	return reader.book, nil
 }
 
-// wordReader reads the body of a document.
+// wordReader holds the state for converting the XML of a Word document's body into a [Book].
 type wordReader struct {
 	book   *Book
-	line   int // the last line written
+	line   int // number of the last line written to book
 	text   strings.Builder
-	inside bool // within a run's text
-	whole  bool // the body has ended
+	inside bool // whether the parser is in a <t> element, which holds visible text
+	whole  bool // whether the body was read to its end
 
-	// skipped names the element whose content is being left out, and nested counts those of
-	// the same name within it.
+	// skipped is the name of the element whose content is being ignored, or "". nested counts the open elements of that
+	// name.
 	skipped string
 	nested  int
 
-	lists *numbering // the document's automatic lists
-	item  listItem   // the place in a list that the properties of the current paragraph give it
+	lists *numbering // the document's numbered and bulleted lists
+	item  listItem   // the list and level of the current paragraph
 
-	depth   int          // of tables
-	rows    [][]wordCell // of the current table, not yet written
+	depth   int          // number of open tables
+	rows    [][]wordCell // rows of the current table that are not yet written to book
 	row     []wordCell
 	cell    wordCell
-	grid    int  // the column of the table's grid at which the next cell starts
-	deleted bool // the row is a tracked deletion
+	grid    int  // column of the table's layout grid at which the next cell starts
+	deleted bool // whether a tracked change deletes the current row
 	inRowPr bool
-	size    int // cells and bytes of text seen so far
+	size    int // estimated bytes of memory for the text, cells and rows seen so far
 }
 
+// wordCell is one cell of a table in a Word document.
 type wordCell struct {
 	text        string
-	start, span int  // in columns of the grid
-	continues   bool // it is merged with the cell above
+	start, span int  // first column and width in the table's layout grid
+	continues   bool // whether the cell is merged with the cell above
 }
 
-// leftOut lists the elements that hold an earlier state of the document, or a copy of some text.
+// leftOut lists the Word XML elements whose content is ignored. They hold either the state before a tracked change, or
+// a duplicate of text that appears elsewhere.
 var leftOut = []string{"fallback", "movefrom", "pprchange", "tcprchange", "trprchange"}
 
-// visit reads one token of the document. In Word's XML, t holds text and p is a paragraph. An empty element, such as
-// <p/>, has no end tag.
+// visit handles one XML token of a Word document's body. It collects the visible text, and writes each finished
+// paragraph or table to w.book. In Word's XML, <p> is a paragraph and <t> holds text.
 func (w *wordReader) visit(token *markup) error {
-	// The text of a paragraph or a table is held here until that ends, so the limits of Book.Put would apply too late.
+	// Check the size here, because a paragraph or table is buffered until it ends, and the checks in Book.Put would
+	// come too late.
 	if w.size > maxText || w.text.Len() > maxCell {
 		return ErrLarge
 	}
@@ -90,7 +94,7 @@ func (w *wordReader) visit(token *markup) error {
 	case w.skipped != "":
 		w.skip(token)
 	case token.isText():
-		// Text outside t is not what a reader sees: it is a tracked deletion or the code of a field, for example.
+		// Ignore text outside <t>, such as a tracked deletion or a field code, because it is not visible text.
 		if w.inside {
 			n, _ := w.text.Write(token.Text())
 			w.size += n
@@ -102,7 +106,7 @@ func (w *wordReader) visit(token *markup) error {
 	case token.opens("nobreakhyphen"): // Word stores this hyphen as an element, not as a character
 		w.text.WriteByte('-')
 	case token.closes("p"), token.opens("p") && token.empty:
-		if w.depth > 0 { // the paragraphs of a cell are one text
+		if w.depth > 0 { // join the paragraphs of a table cell with spaces
 			w.text.WriteByte(' ')
 			return nil
 		}
@@ -120,18 +124,20 @@ func (w *wordReader) visit(token *markup) error {
 	return nil
 }
 
-// visitList finds a paragraph's list among its properties, and writes its number where they end, before its text.
+// visitList restores the number of a paragraph in a numbered list, because Word does not store that number in the text.
+// It reads the list and level from the tokens of the paragraph's properties (<pPr>). When the properties end, it writes
+// the number to w.text, ahead of the paragraph's text.
 func (w *wordReader) visitList(token *markup) {
 	switch {
 	case token.opens("ppr"):
 		w.item = listItem{}
-	case token.opens("pstyle"): // the style comes first, so the paragraph's own list and level prevail
+	case token.opens("pstyle"): // the style comes first, so the paragraph's own list and level override it
 		w.item = w.lists.styles[token.attr("val")]
 	case token.opens("numid"):
 		w.item.list = token.attr("val")
 	case token.opens("ilvl"):
 		w.item.level = levelOf(token, "val")
-	case token.opens("del"): // among the properties, it says that a tracked change deletes the paragraph
+	case token.opens("del"): // in the properties, <del> means that a tracked change deletes the paragraph
 		w.item = listItem{}
 	case token.closes("ppr") && !w.deleted:
 		if number := w.lists.next(w.item); number != "" {
@@ -141,7 +147,8 @@ func (w *wordReader) visitList(token *markup) {
 	}
 }
 
-// skip passes over a token inside an element that is left out, and finds the end of that element.
+// skip handles a token inside an XML element whose content is being ignored. The element's name is w.skipped. At the
+// matching end tag, skip clears w.skipped so that normal parsing resumes.
 func (w *wordReader) skip(token *markup) {
 	switch {
 	case token.opens(w.skipped) && !token.empty:
@@ -154,12 +161,14 @@ func (w *wordReader) skip(token *markup) {
 	}
 }
 
-// visitTable reads the structure of tables. A table within a cell interrupts the outer table.
+// visitTable handles the XML tokens that make up a Word table: <tbl> (table), <tr> (row), <tc> (cell) and their
+// properties. It buffers the rows, and writes them to w.book when the table ends. A nested table is flattened: its rows
+// appear between the rows of the outer table.
 func (w *wordReader) visitTable(token *markup) error {
 	switch {
 	case token.opens("tbl") && !token.empty:
 		w.depth++
-		// A sheet cannot nest tables, so the outer rows are written up to here, and the inner ones follow them.
+		// A sheet cannot nest tables, so write the outer table's rows so far before the inner table starts.
 		if w.depth > 1 {
 			w.endCell()
 			w.endRow()
@@ -173,13 +182,13 @@ func (w *wordReader) visitTable(token *markup) error {
 	case token.opens("trpr"), token.closes("trpr"):
 		w.inRowPr = token.opens("trpr") && !token.empty
 	case token.opens("del"):
-		// Only among the properties of a row does it delete the whole row.
+		// <del> deletes the whole row only if it appears in the row's properties.
 		w.deleted = w.deleted || w.inRowPr
 	case token.opens("gridbefore"): // the row begins with this many unused columns
 		w.grid = min(max(token.number("val", 0), 0), maxColumns)
 	case token.opens("gridspan"): // the cell covers this many columns
 		w.cell.span = min(token.number("val", 1), maxColumns)
-	case token.opens("vmerge"): // "restart" marks the top one of vertically merged cells
+	case token.opens("vmerge"): // "restart" marks the top cell of a vertical merge
 		w.cell.continues = token.attr("val") != "restart"
 	case token.closes("tc"):
 		w.endCell()
@@ -189,11 +198,14 @@ func (w *wordReader) visitTable(token *markup) error {
 	return nil
 }
 
+// take returns the buffered text without surrounding white space, and empties the buffer.
 func (w *wordReader) take() string {
 	defer w.text.Reset()
 	return strings.TrimSpace(w.text.String())
 }
 
+// endCell appends the finished table cell to w.row, and prepares for the next cell. It adds an estimate of the cell's
+// memory to w.size.
 func (w *wordReader) endCell() {
 	w.row = append(w.row, wordCell{text: w.take(), start: w.grid, continues: w.cell.continues})
 	w.grid += max(w.cell.span, 1)
@@ -201,6 +213,8 @@ func (w *wordReader) endCell() {
 	w.size += 64
 }
 
+// endRow appends the finished table row to w.rows, unless a tracked change deletes the row. It then prepares for the
+// next row, and adds an estimate of the row's memory to w.size.
 func (w *wordReader) endRow() {
 	if !w.deleted {
 		w.rows = append(w.rows, w.row)
@@ -211,17 +225,20 @@ func (w *wordReader) endRow() {
 	w.size += 32
 }
 
-// writeRows writes the rows read so far. The grid of a table that was edited by hand has slivers
-// that no reader sees, so the columns are those of the row with the most cells.
+// writeRows writes the buffered rows of a Word table to w.book, records their vertically merged cells, and clears
+// w.rows.
+//
+// The row with the most cells defines the columns. Word's own layout grid is unsuitable, because a table that was
+// edited by hand often has invisibly narrow columns.
 func (w *wordReader) writeRows() error {
 	if len(w.rows) == 0 { // as at the start of a table; MaxFunc would panic
 		return nil
 	}
 
 	widest := slices.MaxFunc(w.rows, func(a, b []wordCell) int { return len(a) - len(b) })
-	// A merged cell is recorded when it ends, and only if it covers several lines. From is 0 until a cell has begun in
-	// the column.
-	var open [maxColumns]MergedCell // by column, the cell that the next row may continue
+	// A cell may be merged with cells in later rows, so keep each column's latest cell open. When a cell ends, record
+	// it if it covers several rows. From is 0 while a column has had no cell.
+	var open [maxColumns]MergedCell // indexed by column
 	end := func(column int) {
 		if s := open[column]; s.From > 0 && s.To > s.From {
 			w.book.merge(s)
@@ -232,17 +249,18 @@ func (w *wordReader) writeRows() error {
 		w.line++
 		column := -1
 		for _, cell := range row {
-			// In a shorter row, a cell goes to the column of the widest row in which it starts, or to the next free one.
+			// If this row has fewer cells than the widest row, align the cell with the column in which it starts. If
+			// that column is taken, use the next free column.
 			column++
 			for len(row) < len(widest) && column+1 < len(widest) && widest[column+1].start <= cell.start {
 				column++
 			}
-			if column >= maxColumns { // a book ignores these columns, and open has no place for them
+			if column >= maxColumns { // a Book ignores these columns, and the array has no room for them
 				break
 			}
 
-			// A continuing cell stays separate if it has text, which merging would overwrite, or if the line above
-			// has no cell in this column.
+			// Merge the cell with the cell above, if there is such a cell. Keep it separate if it has text, because
+			// merging would overwrite that text.
 			if cell.continues && cell.text == "" && open[column].To == w.line-1 {
 				open[column].To = w.line
 				continue

@@ -10,16 +10,19 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// maxLine is the most bytes in a line of text.
+// maxLine is the maximum length of a line in a CSV file, in bytes.
 const maxLine = 1 << 20
 
-// List describes a kind of table, so that it can be recognised in delimited text.
+// List reads a table with known column headings from a spreadsheet, HTML or CSV file. The headings are used to detect
+// which separator a CSV file uses.
 type List struct {
-	// HasHeadings reports whether a book has the headings of the list, and so was split at the right separator.
+	// HasHeadings reports whether a book contains the expected headings. It is called with the result of splitting a
+	// CSV file at each candidate separator, until it returns true.
 	HasHeadings func(*Book) bool
 }
 
-// Read reads a file, detecting the format from its content, not its name.
+// Read extracts the tables from the content of a file. It detects the format from the content, and supports .xlsx,
+// .xls, Excel 2003 XML, HTML and CSV. For a CSV file without the expected headings, it returns an empty book.
 func (l List) Read(b []byte) (*Book, error) {
 	switch {
 	case len(b) > MaxFile:
@@ -34,7 +37,8 @@ func (l List) Read(b []byte) (*Book, error) {
 	switch {
 	case strings.ContainsRune(start, 0): // some other binary format
 		return nil, i18n.NewError("the file cannot be read as a table; export it again as .xlsx or .csv")
-	// This is the XML format of Excel 2003. A web page that Excel has saved may name the same namespace.
+	// Detect Excel 2003 XML by its namespace. Exclude HTML, because a web page saved by Excel may use that namespace
+	// too.
 	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") &&
 		!strings.Contains(start, "<html"):
 		return ReadXML(text)
@@ -44,8 +48,9 @@ func (l List) Read(b []byte) (*Book, error) {
 	return l.readCSV(text)
 }
 
-// readCSV reads delimited text. It uses the separator that "sep=" declares, or else the
-// first of semicolon, comma, tab and bar that yields a header row. Without one, the book is empty.
+// readCSV parses CSV text whose separator is unknown. It tries semicolon, comma, tab and "|", and returns the first
+// result that l.HasHeadings accepts. If the first line declares a separator, as in "sep=;", only that separator is
+// tried. If no result is accepted, readCSV returns an empty book.
 func (l List) readCSV(text string) (*Book, error) {
 	// Some files end their lines with a carriage return alone, which encoding/csv does not recognise.
 	if !strings.Contains(text, "\n") {
@@ -59,7 +64,7 @@ func (l List) readCSV(text string) (*Book, error) {
 		text = rest
 	}
 
-	// encoding/csv splits a whole line into cells before the limits of a Book apply to them.
+	// Reject long lines now, because encoding/csv allocates all of a line's cells before Book can check its limits.
 	for line := range strings.Lines(text) {
 		if len(line) > maxLine {
 			return nil, ErrLarge
@@ -78,9 +83,11 @@ func (l List) readCSV(text string) (*Book, error) {
 	return &Book{}, nil
 }
 
-// splitCSV reads text with one separator.
+// splitCSV parses CSV text with the given separator into a book with at most one sheet. It tolerates stray quotes and
+// rows of different lengths.
 func splitCSV(text string, separator rune) (*Book, error) {
-	// The length of a line does not bound the cells of a row, which quoted line ends can carry through the whole file.
+	// Limit the total number of separators. A limit on line length is not enough, because newlines inside quotes let a
+	// single row span the whole file.
 	if strings.Count(text, string(separator)) > maxCells {
 		return nil, ErrLarge
 	}
@@ -97,13 +104,14 @@ func splitCSV(text string, separator rune) (*Book, error) {
 		if errors.Is(err, io.EOF) {
 			return book, nil
 		}
-		if err != nil { // these settings accept any text, so "sep=" has declared an invalid separator, such as a quote
+		// These settings accept any text, so an error means that "sep=" declared an invalid separator, such as a quote.
+		if err != nil {
 			return nil, ErrDamaged
 		}
 
 		line, _ := reader.FieldPos(0)
 		for column, value := range cells {
-			if inner, ok := strings.CutPrefix(value, `="`); ok { // Excel's way to keep text from becoming a number
+			if inner, ok := strings.CutPrefix(value, `="`); ok { // ="007" keeps Excel from reading text as a number
 				value = strings.TrimSuffix(inner, `"`)
 			}
 			if err := book.Put(line, column, value); err != nil {

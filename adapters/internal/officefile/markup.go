@@ -9,26 +9,30 @@ import (
 	"golang.org/x/net/html"
 )
 
-// markup is the current token of an XML or HTML document. Names are in lower case,
-// without a namespace prefix.
+// markup is the current token of an XML or HTML document that [walk] is parsing. Tag names are in lower case and have
+// no namespace prefix, so <w:pPr> has the name "ppr".
 type markup struct {
 	*html.Tokenizer
 	isHTML bool
 	kind   html.TokenType
 	name   []byte
-	empty  bool // <name/>
+	empty  bool // whether the tag is self-closing, like <name/>, and so has no end tag
 	attrs  []attribute
 }
 
 type attribute struct{ key, value []byte }
 
-// maxAttributes is how many attributes of a tag are kept. The tags that are read have far fewer.
+// maxAttributes is the maximum number of attributes that are kept for one tag. The tags that this package needs have
+// far fewer.
 const maxAttributes = 100
 
-// maxAttribute is how many bytes of an attribute are kept in XML. Those that are read are short names and paths.
+// maxAttribute is the length in bytes at which an XML attribute value is cut off. This package needs only short names
+// and paths.
 const maxAttribute = 500
 
-// walk calls visit for each token until it fails or the document ends.
+// walk tokenises the document in r, and calls visit for each token. The document is HTML if isHTML is true, and
+// otherwise XML. The token is valid only during the call. walk stops at the first error from visit and returns that
+// error. It returns [ErrDamaged] if the document cannot be read.
 func walk(r io.Reader, isHTML bool, visit func(*markup) error) error {
 	m := &markup{Tokenizer: html.NewTokenizer(r), isHTML: isHTML}
 	m.SetMaxBuf(maxToken)
@@ -51,6 +55,8 @@ func walk(r io.Reader, isHTML bool, visit func(*markup) error) error {
 	}
 }
 
+// readTag stores the name and attributes of the tag that the tokenizer has just read, and notes whether the tag is
+// self-closing. It drops the name's namespace prefix.
 func (m *markup) readTag() {
 	name, more := m.TagName()
 	if _, after, found := bytes.Cut(name, []byte(":")); found {
@@ -68,13 +74,14 @@ func (m *markup) readTag() {
 		m.attrs = append(m.attrs, a)
 	}
 	if !m.isHTML {
-		m.NextIsNotRawText() // a workbook's Style element is not a style sheet
+		m.NextIsNotRawText() // parse the content of XML's <Style> as tags, not as CSS
 	}
 }
 
 func (m *markup) isText() bool { return m.kind == html.TextToken }
 
-// appendText adds the token's text to that of a cell, which any number of tokens may make up.
+// appendText appends the text of the current token to cell, which collects the text of a table cell from several
+// tokens. It returns [ErrLarge] if cell grows beyond maxCell bytes.
 func (m *markup) appendText(cell *strings.Builder) error {
 	cell.Write(m.Text())
 	if cell.Len() > maxCell {
@@ -91,7 +98,8 @@ func (m *markup) closes(name string) bool {
 	return string(m.name) == name && m.kind == html.EndTagToken
 }
 
-// attr returns an attribute by its lower-case name, ignoring any prefix.
+// attr returns the value of the current tag's attribute with the given lower-case name, or "" if there is no such
+// attribute. Namespace prefixes are ignored, so "val" matches w:val.
 func (m *markup) attr(name string) string {
 	for _, a := range m.attrs {
 		if key := a.key; string(key[bytes.IndexByte(key, ':')+1:]) == name {
@@ -101,10 +109,11 @@ func (m *markup) attr(name string) string {
 	return ""
 }
 
-// flag reports whether a boolean attribute is true.
+// flag reports whether the named attribute of the current tag is "1" or "true".
 func (m *markup) flag(name string) bool { return m.attr(name) == "1" || m.attr(name) == "true" }
 
-// number returns an attribute as an integer, or the fallback if it is not one.
+// number returns the named attribute of the current tag as an integer. It returns fallback if the attribute is missing
+// or is not an integer.
 func (m *markup) number(name string, fallback int) int {
 	if s := strings.TrimSpace(m.attr(name)); s != "" {
 		if n, err := strconv.Atoi(s); err == nil {
@@ -114,7 +123,8 @@ func (m *markup) number(name string, fallback int) int {
 	return fallback
 }
 
-// ReadXML reads an Excel 2003 XML spreadsheet.
+// ReadXML extracts the cell text from a spreadsheet in the XML format of Excel 2003. It returns [ErrDamaged] if the XML
+// is truncated.
 func ReadXML(text string) (*Book, error) {
 	reader := &xmlReader{book: &Book{}}
 	if err := walk(strings.NewReader(text), false, reader.book.bounded(reader.visit)); err != nil {
@@ -129,22 +139,23 @@ func ReadXML(text string) (*Book, error) {
 	return reader.book, nil
 }
 
-// xmlReader reads the sheets of an Excel 2003 XML spreadsheet.
+// xmlReader holds the state for converting an Excel 2003 XML spreadsheet into a [Book].
 type xmlReader struct {
 	book         *Book
-	line, column int // of the current cell
-	nextColumn   int // of the next cell, unless that gives its own
+	line, column int // position of the current cell
+	nextColumn   int // column of the next cell, unless that cell has an Index attribute
 	mergeDown    int // how many further rows the current cell covers
 	value        strings.Builder
-	inside       bool // within an element whose text goes to value
-	inNote       bool // within the Comment element of a cell
-	whole        bool // the workbook has ended
+	inside       bool // whether text is being collected in value
+	inNote       bool // whether the parser is in a cell's <Comment>
+	whole        bool // whether </Workbook> has been read
 }
 
-// visit reads one token of the workbook. A row or a cell without an index follows the one before.
+// visit handles one token of an Excel 2003 XML spreadsheet, and stores each finished cell in x.book. A row or cell
+// without an Index attribute directly follows the previous row or cell.
 func (x *xmlReader) visit(token *markup) error {
 	switch {
-	case x.inNote: // a note has a Data element too, which is not the cell's value
+	case x.inNote: // skip a comment, because its <Data> is not the cell's value
 		x.inNote = !token.closes("comment")
 	case token.opens("comment"):
 		x.inNote = !token.empty
@@ -186,8 +197,9 @@ func (x *xmlReader) visit(token *markup) error {
 	return nil
 }
 
-// ReadHTML reads the tables of a web page, which many systems name .xls. Each table,
-// even a nested one, becomes a sheet.
+// ReadHTML extracts the tables from an HTML page. Many systems export such pages with the extension .xls. Each table
+// becomes a sheet of its own, even if it is nested in another table. ReadHTML returns [ErrDamaged] if a table is not
+// closed.
 func ReadHTML(text string) (*Book, error) {
 	book := &Book{}
 	var open []*table // the tables that have not ended, the innermost last
@@ -221,28 +233,31 @@ func ReadHTML(text string) (*Book, error) {
 	return book, nil
 }
 
-// maxNestedTables is the most tables of a web page that may be open at once.
+// maxNestedTables is the maximum depth to which HTML tables may be nested.
 const maxNestedTables = 100
 
-// table is an HTML table being read. A cell that spans rows shifts the cells of the
-// following rows to the right.
+// table holds the state for converting one HTML table into a sheet of a [Book]. The begun field is true while a row is
+// open, and the inside field while a cell is open. Cells that span several rows are remembered, because they push the
+// cells of later rows to the right.
 type table struct {
 	book             *Book
-	sheet            int // the index in book.sheets
-	line, column     int // of the current cell, from 0
+	sheet            int // index of the table's sheet in book.Sheets
+	line, column     int // position of the current cell, counted from 0
 	begun            bool
 	inside           bool
 	colspan, rowspan int
 	text             strings.Builder
-	above            []spanningCell // by column
+	above            []spanningCell // cells of earlier rows that extend downwards, indexed by column
 }
 
-// spanningCell is a cell of an earlier row that covers a number of further rows.
+// spanningCell is an HTML table cell whose rowspan extends into later rows. The rows field is the number of rows that
+// the cell has yet to cover.
 type spanningCell struct {
 	rows int
 	text string
 }
 
+// openCell starts a new cell of an HTML table. The cell goes in the next column that no cell of an earlier row covers.
 func (t *table) openCell(colspan, rowspan int) error {
 	t.begun = true
 	t.inside = true
@@ -252,7 +267,8 @@ func (t *table) openCell(colspan, rowspan int) error {
 	return t.fillSpanned()
 }
 
-// visit reads a token inside the table. HTML may omit end tags, so a new row or cell also ends the one before.
+// visit handles one token inside an HTML table, and stores each finished cell in t.book. Because HTML may omit end
+// tags, the start of a row or cell also ends the previous row or cell.
 func (t *table) visit(token *markup) error {
 	switch {
 	case token.isText():
@@ -266,7 +282,8 @@ func (t *table) visit(token *markup) error {
 			return err
 		}
 		t.begun = true
-		// The row is still read, but it is marked like a hidden row of a workbook, and the caller decides about it.
+		// Read a row with display:none as usual, but mark it as hidden, so that the caller can decide what to do with
+		// it.
 		if style := strings.ReplaceAll(token.attr("style"), " ", ""); strings.Contains(style, "display:none") {
 			t.book.active = t.sheet // a nested table may have made its own sheet the current one
 			t.book.hide(t.line + 1)
@@ -284,7 +301,8 @@ func (t *table) visit(token *markup) error {
 	return nil
 }
 
-// fillSpanned fills and skips the next columns that cells from above cover.
+// fillSpanned skips the next columns of an HTML table's row for as long as a cell from an earlier row covers them with
+// its rowspan. It copies the covering cell's text into each of those columns.
 func (t *table) fillSpanned() error {
 	for ; t.column < len(t.above) && t.above[t.column].rows > 0; t.column++ {
 		t.above[t.column].rows--
@@ -295,12 +313,15 @@ func (t *table) fillSpanned() error {
 	return nil
 }
 
+// put stores text at the table's current line and column. It first selects the table's sheet, because a nested table
+// may have selected another sheet.
 func (t *table) put(text string) error {
 	t.book.active = t.sheet
 	return t.book.Put(t.line+1, t.column, text)
 }
 
-// closeCell ends the open cell, if any.
+// closeCell stores the text of the current HTML cell, and advances t.column past the cell. If the cell has a rowspan,
+// closeCell records the cell in t.above for the following rows. It does nothing if no cell is open.
 func (t *table) closeCell() error {
 	if !t.inside {
 		return nil
@@ -322,17 +343,18 @@ func (t *table) closeCell() error {
 			t.above = append(t.above, spanningCell{})
 		}
 		t.above[t.column] = spanningCell{rows: t.rowspan - 1, text: text}
-		text = "" // only its first column gets the text
+		text = "" // only the cell's first column gets the text
 	}
 	return nil
 }
 
-// endRow ends the current row, if any.
+// endRow finishes the current row of an HTML table, including any open cell, and advances to the next line. It does
+// nothing if no row has begun.
 func (t *table) endRow() error {
 	if err := t.closeCell(); err != nil {
 		return err
 	}
-	// Both </tr> and the next <tr> come here, and the row must be counted once.
+	// endRow is called for both </tr> and the next <tr>, so avoid counting the row twice.
 	if !t.begun {
 		return nil
 	}

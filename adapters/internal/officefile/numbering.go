@@ -5,56 +5,63 @@ import (
 	"strings"
 )
 
-// Word stores no number in the text of a paragraph that belongs to an automatic list. It stores the list and the level,
-// and counts while it draws the page. This file counts in the same way (ECMA-376, part 1, section 17.9).
+// This file computes the numbers of paragraphs in Word's numbered lists. A Word document stores only the list and the
+// nesting level of each paragraph, and Word computes the numbers when it displays the page. The rules are in ECMA-376,
+// part 1, section 17.9.
 
 const (
-	// listLevels is the number of levels that a list has in Word.
+	// listLevels is the number of nesting levels in a Word list.
 	listLevels = 9
-	// maxLists bounds the lists, and the styles with a list, that are kept of a document. Others get no numbers.
+	// maxLists limits how many lists, list formats and list styles are kept for one document. Paragraphs that use any
+	// further list get no number.
 	maxLists = 10_000
-	// maxPattern is the most bytes in the pattern of a level. A longer pattern is ignored.
+	// maxPattern is the maximum length in bytes of a number pattern such as "%1.%2". A longer pattern is ignored.
 	maxPattern = 100
 	// maxStart is the highest number at which a level can start.
 	maxStart = 32_767
 )
 
-// numbering holds the automatic lists of a document, and how far each has counted.
+// numbering holds the definitions and running counters of a Word document's numbered lists. It is needed to compute
+// paragraph numbers such as "2.1", which Word does not store in the text.
 type numbering struct {
-	schemes map[string]*listScheme // by abstractNumId
-	lists   map[string]*list       // by numId
-	styles  map[string]listItem    // by the id of a paragraph style that puts its paragraphs into a list
+	schemes map[string]*listScheme // list formats, keyed by Word's abstractNumId
+	lists   map[string]*list       // keyed by Word's numId
+	styles  map[string]listItem    // the list and level that a paragraph style assigns, keyed by style id
 }
 
-// listItem is the place of a paragraph in a list.
+// listItem identifies the numbered list and nesting level of a paragraph in a Word document.
 type listItem struct {
-	list  string // a numId; "" if the paragraph names none
-	level int    // from 0
+	list  string // the list's id (numId in Word's XML), or "" if the paragraph names no list
+	level int    // 0 is the outermost level
 }
 
-// listScheme says how the levels of a list are written. Lists with the same scheme count on from each other.
+// listScheme holds the number format and the counter for each nesting level of a Word list. Word's XML calls it an
+// abstractNum. Lists that share a scheme also share its counters, so a later list continues the numbering of an earlier
+// list.
 type listScheme [listLevels]listLevel
 
-// listLevel is one level of a scheme.
+// listLevel holds the number format and the counter for one nesting level of a numbered list in Word.
 type listLevel struct {
 	format  string // such as "decimal" or "bullet"
-	pattern string // such as "Bước %1.%2", in which %1 stands for the number at the first level
+	pattern string // such as "Step %1.%2", where %1 is the number at the outermost level
 	start   int    // the first number
 
-	hasBegun bool // it has had a paragraph since the last one of a higher level
-	last     int  // the number of its last paragraph, if it has begun
+	hasBegun bool // whether the level has had a paragraph since the last paragraph of an outer level
+	last     int  // the number of the level's latest paragraph, if hasBegun is true
 }
 
-// list is one use of a scheme.
+// list is one numbered list in a Word document. It takes its number format from a shared [listScheme], but may override
+// the numbers at which its levels start.
 type list struct {
-	scheme string // an abstractNumId
-	// starts has, by level, the number that replaces the scheme's start for this list. The list's first paragraph at
-	// such a level starts the count again.
+	scheme string // id of the listScheme (abstractNumId in Word's XML)
+	// starts maps a nesting level to the number at which this list starts that level. The list's first paragraph at
+	// such a level restarts the count.
 	starts map[int]int
-	isUsed [listLevels]bool // by level, whether the list has had a paragraph there
+	isUsed [listLevels]bool // whether the list has had a paragraph at each level
 }
 
-// readNumbering reads the lists of the document whose main part is given.
+// readNumbering reads the definitions of the numbered lists in a .docx archive. mainPart is the path of the document's
+// body in the archive, such as "word/document.xml". If the document defines no lists, the result is empty but not nil.
 func readNumbering(zipped *archive, mainPart string) (*numbering, error) {
 	parts, err := zipped.relations(mainPart)
 	if err != nil {
@@ -74,8 +81,9 @@ func readNumbering(zipped *archive, mainPart string) (*numbering, error) {
 	return n, nil
 }
 
-// listVisitor returns a function that reads the tokens of the part that defines schemes and lists. In Word's XML, an
-// abstractNum is a scheme, and a num is a list.
+// listVisitor returns a callback that reads the list definitions from the tokens of a Word document's numbering.xml. An
+// <abstractNum> element defines a scheme, which is the number format of each nesting level. A <num> element defines a
+// list that uses a scheme. The callback stores them in n.schemes and n.lists.
 func (n *numbering) listVisitor() func(*markup) error {
 	scheme := &listScheme{}
 	current := &list{starts: map[int]int{}}
@@ -89,9 +97,10 @@ func (n *numbering) listVisitor() func(*markup) error {
 				n.schemes[token.attr("abstractnumid")] = scheme
 			}
 		case token.closes("abstractnum"):
-			// A list may redefine a level. That is not read, and must not change the scheme that happens to be last.
+			// A later <num> may redefine a level, which is not supported. Direct such changes to a throwaway scheme, so
+			// that they cannot alter the scheme that was just read.
 			scheme = &listScheme{}
-		case token.opens("lvl"), token.opens("lvloverride"): // a level of a scheme, or a list's changes to one
+		case token.opens("lvl"), token.opens("lvloverride"): // a level of a scheme, or a list's override of a level
 			level = levelOf(token, "ilvl")
 		case token.opens("start"):
 			scheme[level].start = startOf(token)
@@ -113,8 +122,9 @@ func (n *numbering) listVisitor() func(*markup) error {
 	}
 }
 
-// styleVisitor returns a function that reads the tokens of the part that defines styles. Numbered headings usually get
-// their list from their style.
+// styleVisitor returns a token callback that parses a Word document's styles.xml. If a style puts its paragraphs in a
+// numbered list, the callback records the list and level in n.styles. Headings are usually numbered through their
+// style.
 func (n *numbering) styleVisitor() func(*markup) error {
 	var style string
 	var item listItem
@@ -135,16 +145,18 @@ func (n *numbering) styleVisitor() func(*markup) error {
 	}
 }
 
-// levelOf returns the level in an attribute, or the nearest one that a list has.
+// levelOf returns the list nesting level in the named attribute of token, clamped to Word's range of 0 to 8.
 func levelOf(token *markup, attribute string) int {
 	return min(max(token.number(attribute, 0), 0), listLevels-1)
 }
 
-// startOf returns the number at which a token starts a level, or the nearest one that is allowed.
+// startOf returns the starting number of a list level from token's "val" attribute, clamped to the range 0 to maxStart.
+// The default is 1.
 func startOf(token *markup) int { return min(max(token.number("val", 1), 0), maxStart) }
 
-// next counts a paragraph, and returns its number in the pattern of its level. It returns "" for a bullet, and for a
-// paragraph in no known list.
+// next advances the counter of a numbered Word list, and returns the label for the list's next paragraph, such as
+// "2.1". The item parameter gives the paragraph's list and nesting level. next returns "" if the list is unknown or the
+// level uses bullets.
 func (n *numbering) next(item listItem) string {
 	used := n.lists[item.list]
 	if used == nil || n.schemes[used.scheme] == nil {
@@ -153,7 +165,8 @@ func (n *numbering) next(item listItem) string {
 	scheme := n.schemes[used.scheme]
 	level := &scheme[item.level]
 
-	// A list's own start holds at its first paragraph of the level, and whenever the level starts again in that list.
+	// A list can override the start number of a level. The override applies to the list's first paragraph at that
+	// level, and whenever the level restarts within the list.
 	ownStart, hasOwnStart := used.starts[item.level]
 	switch {
 	case hasOwnStart && (!used.isUsed[item.level] || !level.hasBegun):
@@ -166,7 +179,7 @@ func (n *numbering) next(item listItem) string {
 
 	used.isUsed[item.level] = true
 	level.hasBegun = true
-	for deeper := item.level + 1; deeper < listLevels; deeper++ { // 1.3 and 2 are followed by 2.1
+	for deeper := item.level + 1; deeper < listLevels; deeper++ { // restart deeper levels: 1.3, 2, 2.1
 		scheme[deeper].hasBegun = false
 	}
 
@@ -180,9 +193,9 @@ func (n *numbering) next(item listItem) string {
 	return text
 }
 
-// number returns the level's current number in its format. A level that has had no paragraph shows its first number.
-// Letters go from A to Z, and Roman numerals from I to XXXIX. A number outside that range, or in a format that is not
-// known here, is written in digits.
+// number formats the current number at one level of a Word list. For example, 4 becomes "4", "d" or "IV", depending on
+// the level's format. A level that has had no paragraph yet shows its start number. Digits are used if the format is
+// unknown, or if the number lies outside A to Z or I to XXXIX.
 func (l listLevel) number() string {
 	value := l.start
 	if l.hasBegun {

@@ -12,8 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Decode returns the text of a file in UTF-8, UTF-16 or, failing that, Windows-1258, the
-// old Vietnamese code page.
+// Decode converts the content of a text file to a string, and removes any byte order mark. It detects UTF-8 and UTF-16.
+// Without a mark, it recognises UTF-16 by a zero in one of the first two bytes. Any other content is decoded as
+// Windows-1258, the old Vietnamese code page.
 func Decode(b []byte) string {
 	order := xunicode.LittleEndian
 	half := len(b) / 2
@@ -33,7 +34,8 @@ func Decode(b []byte) string {
 	return string(b)
 }
 
-// partialRuneLen returns the length of an incomplete UTF-8 sequence at the end of b.
+// partialRuneLen returns the length of the incomplete UTF-8 sequence at the end of b, or 0 if there is no such
+// sequence. [Decode] uses it to recognise a UTF-8 file that was cut off in the middle of a character.
 func partialRuneLen(b []byte) int {
 	for i := 1; i <= min(len(b), utf8.UTFMax-1); i++ {
 		if utf8.RuneStart(b[len(b)-i]) {
@@ -46,8 +48,9 @@ func partialRuneLen(b []byte) int {
 	return 0
 }
 
-// Clean normalises a text for display and comparison: NFC, single spaces, none at the
-// ends, and no control characters, invisible ones or look-alikes.
+// Clean normalises the text of a cell for display and comparison. It trims and collapses white space, removes control
+// and invisible characters, and composes accents (Unicode NFC). It also replaces look-alike characters, such as a
+// Cyrillic о in a Latin word.
 func Clean(s string) string {
 	if isCleanASCII(s) { // the common case
 		return s
@@ -62,7 +65,8 @@ func Clean(s string) string {
 	return strings.Join(strings.Fields(i18n.Plain(s)), " ")
 }
 
-// isCleanASCII reports whether s has only printable ASCII characters, with single spaces between words.
+// isCleanASCII reports whether s consists of printable ASCII characters without leading, trailing or repeated spaces.
+// [Clean] can return such a string unchanged.
 func isCleanASCII(s string) bool {
 	for i := range len(s) {
 		if isVisible := s[i] > ' ' && s[i] < 0x7f; isVisible {

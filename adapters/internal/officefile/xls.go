@@ -13,8 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// ReadXLS reads an Excel 97-2003 binary workbook (BIFF8, [MS-XLS]): texts, numbers, the
-// stored values of formulas and merged cells. Nothing in it is executed.
+// ReadXLS extracts the cell text from an Excel 97-2003 binary workbook (BIFF8, specified in [MS-XLS]). For a formula,
+// it uses the result saved in the file, and never evaluates formulas or runs macros. It returns an error if the file is
+// password-protected.
 func ReadXLS(content []byte) (*Book, error) {
 	streams, err := mscfb.New(bytes.NewReader(content))
 	if err != nil {
@@ -24,7 +25,7 @@ func ReadXLS(content []byte) (*Book, error) {
 	for stream, err := streams.Next(); err == nil; stream, err = streams.Next() {
 		switch stream.Name {
 		case "Workbook":
-			// A stream can be longer than its file only if its sectors form a cycle.
+			// Limit the stream to the file's size, because a malformed file can link its sectors in an endless cycle.
 			return readWorkbookStream(io.LimitReader(stream, int64(len(content))))
 		case "EncryptedPackage":
 			return nil, errLocked
@@ -33,10 +34,11 @@ func ReadXLS(content []byte) (*Book, error) {
 	return nil, i18n.NewError("the .xls file is too old or is not a spreadsheet; open it in Excel and save it as .xlsx")
 }
 
-// readWorkbookStream reads the stream of an .xls file that holds its records.
+// readWorkbookStream parses the stream named "Workbook" in an .xls file, which holds all the sheets and cells, and
+// returns their text.
 func readWorkbookStream(stream io.Reader) (*Book, error) {
-	// The library's time is quadratic in the size of one read, so keep reads small. The wrapper hides the
-	// buffer's ReadFrom, which would choose the size itself.
+	// Read in small pieces, because the time that package mscfb takes is quadratic in the size of one read. The struct
+	// wrapper hides the buffer's ReadFrom method, which would choose the read size itself.
 	var records bytes.Buffer
 	if _, err := io.CopyBuffer(struct{ io.Writer }{&records}, stream, make([]byte, 32<<10)); err != nil {
 		return nil, ErrDamaged
@@ -54,7 +56,7 @@ func readWorkbookStream(stream io.Reader) (*Book, error) {
 
 var errLocked = i18n.NewError("the file is password-protected; save it without a password")
 
-// BIFF8 record types.
+// Record types of the .xls file format (BIFF8). RK is the format's name for its compact 32-bit encoding of a number.
 const (
 	recFormula  = 0x0006
 	recEnd      = 0x000A
@@ -74,17 +76,20 @@ const (
 	recBegin    = 0x0809
 )
 
-// workbook is the state of reading a BIFF8 record stream.
+// workbook holds the state for converting the records of an .xls file into a [Book].
 type workbook struct {
 	book   *Book
-	sheets map[int]Sheet // still empty, by stream offset
+	sheets map[int]Sheet // name and visibility of each sheet, keyed by its offset in the stream
 	shared []string
-	depth  int // of nested substreams: charts are inside sheets
-	// The position of the last cell, for a formula whose text follows in the next record.
+	depth  int // number of open substreams; a chart's substream is nested in its sheet's
+	// line and column locate the latest cell. They are kept because a formula's text result follows in a separate
+	// record.
 	line, column int
 }
 
-// read reads all records. They form substreams: one for the workbook as a whole, and then one for each sheet.
+// read parses all the records of an .xls workbook into w.book. The file groups its records in sections called
+// substreams, each of which runs from a recBegin record to a recEnd record. The first substream describes the whole
+// workbook, and then each sheet has one of its own.
 func (w *workbook) read(stream []byte) error {
 	for at := 0; at < len(stream); {
 		id, parts, next := continuedRecordAt(stream, at)
@@ -95,7 +100,8 @@ func (w *workbook) read(stream []byte) error {
 		switch {
 		case id == recBegin:
 			w.depth++
-			// The workbook's own substream is no sheet, so w.sheets lacks its offset. Nor is a nested one, like a chart.
+			// Start a sheet only for a top-level substream that is listed in w.sheets. That excludes the workbook's own
+			// substream, and nested substreams such as charts.
 			if sheet, ok := w.sheets[at]; ok && w.depth == 1 {
 				w.book.addSheet(sheet.Name)
 				w.book.current().IsHidden = sheet.IsHidden
@@ -119,10 +125,13 @@ func (w *workbook) read(stream []byte) error {
 	return nil
 }
 
-// maxContinued is the most parts of a record. A full part has 8 kB, so no sound file within MaxFile has as many.
+// maxContinued is the maximum number of pieces into which one long .xls record may be split. A full piece has 8 kB, so
+// no valid file within MaxFile reaches this limit.
 const maxContinued = 100_000
 
-// continuedRecordAt is like [recordAt], but also takes the CONTINUE records that follow.
+// continuedRecordAt reads the .xls record that starts at stream[at], together with the CONTINUE records that hold the
+// rest of a long record. It returns the record's type, the data of each piece, and the offset of the next record. The
+// offset is -1 if the record is truncated or has too many pieces.
 func continuedRecordAt(stream []byte, at int) (id int, parts [][]byte, next int) {
 	id, data, next := recordAt(stream, at)
 	if next < 0 {
@@ -144,8 +153,9 @@ func continuedRecordAt(stream []byte, at int) (id int, parts [][]byte, next int)
 	return id, parts, next
 }
 
-// recordAt returns the record at an offset and the offset of the next, or -1 if the record's data is truncated. A
-// remainder that is too short for a header is skipped, because some writers pad the end with zeros.
+// recordAt reads the .xls record that starts at stream[at]. It returns the record's type, its data, and the offset of
+// the next record. The offset is -1 if the data is truncated. A remainder shorter than the 4-byte header is skipped,
+// because some programs pad the stream with zeros.
 func recordAt(stream []byte, at int) (id int, data []byte, next int) {
 	if at+4 > len(stream) {
 		return 0, nil, len(stream)
@@ -158,7 +168,9 @@ func recordAt(stream []byte, at int) (id int, data []byte, next int) {
 	return id, stream[at+4 : next], next
 }
 
-// readRecord reads a record of the workbook or of a sheet. Records count rows from 0, whereas lines count from 1.
+// readRecord parses one record of an .xls file, and stores what it holds: a sheet's name, a hidden row, the string
+// table, a cell or merged cells. The id parameter is the record's type; unknown types are ignored. The file counts rows
+// from 0, whereas a [Book] counts them from 1.
 func (w *workbook) readRecord(id int, record *recordReader) error {
 	switch id {
 	case recPassword: // the rest of the workbook is encrypted
@@ -200,9 +212,10 @@ func (w *workbook) readRecord(id int, record *recordReader) error {
 	return nil
 }
 
-// readSharedTexts reads the table of texts that cells refer to by index.
+// readSharedTexts reads an .xls workbook's string table into w.shared. Text cells refer to these strings by index. It
+// returns [ErrLarge] if the table exceeds maxText.
 func (w *workbook) readSharedTexts(record *recordReader) error {
-	record.skip(4) // how often the texts are used
+	record.skip(4) // the total number of references to the strings
 	size := 0
 	for left := record.u32(); left > 0 && !record.short; left-- {
 		text := record.text()
@@ -215,7 +228,8 @@ func (w *workbook) readSharedTexts(record *recordReader) error {
 	return nil
 }
 
-// readMerged reads a list of merged cells, and keeps those that span several rows.
+// readMerged parses an .xls record that lists ranges of merged cells. It adds the ranges that span several rows to
+// w.book, and ignores the others.
 func (w *workbook) readMerged(record *recordReader) {
 	for left := record.u16(); left > 0 && !record.short; left-- {
 		firstRow := record.u16()
@@ -228,12 +242,13 @@ func (w *workbook) readMerged(record *recordReader) {
 	}
 }
 
-// readCell reads the value of a cell, or of several adjacent cells.
+// readCell parses the value of an .xls cell, and stores it in w.book as text. The id parameter is the type of the
+// cell's record. The caller must already have read the cell's position into w.line and w.column.
 func (w *workbook) readCell(id int, record *recordReader) error {
-	const formatSize = 2 // each value follows the index of its format
+	const formatSize = 2 // each value is preceded by a 2-byte format index
 
-	// One record holds the numbers of several adjacent cells. The loop reads whole values only, and so leaves the last
-	// two bytes, which give the last column.
+	// A recRKs record holds the numbers of several adjacent cells. Its last two bytes give the last column, and are
+	// left unread because they are too short for a value.
 	if id == recRKs {
 		for column := w.column; record.left() >= formatSize+4; column++ {
 			record.skip(formatSize)
@@ -260,8 +275,8 @@ func (w *workbook) readCell(id int, record *recordReader) error {
 	case recRK:
 		text = formatRK(record.u32())
 	case recFormula:
-		// 0xFFFF in the top bits marks a result that is no number. If it is a text, a later record has it. A boolean or
-		// an error leaves the cell empty.
+		// 0xFFFF in the top 16 bits means that the formula's result is not a number. A text result follows in a
+		// recString record. A boolean or error result leaves the cell empty.
 		if value := record.f64(); math.Float64bits(value)>>48 != 0xFFFF {
 			text = formatNumber(value)
 		}
@@ -275,8 +290,9 @@ func (w *workbook) readCell(id int, record *recordReader) error {
 
 func formatNumber(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 
-// formatRK formats an RK number: 30 bits that are an integer or the top of a float64,
-// optionally multiplied by 100.
+// formatRK returns the decimal text of an RK value, the 32-bit number encoding of .xls files. If bit 1 is set, the top
+// 30 bits are a signed integer. Otherwise they are the top bits of a float64. If bit 0 is set, the number is then
+// divided by 100.
 func formatRK(n int) string {
 	v := math.Float64frombits(uint64(n&^3) << 32)
 	if n&2 != 0 {
@@ -288,16 +304,19 @@ func formatRK(n int) string {
 	return formatNumber(v)
 }
 
-// recordReader reads a record together with its CONTINUE records.
+// recordReader reads values in sequence from the data of one .xls record. The file splits a long record into pieces, so
+// parts holds the unread bytes of each piece.
 type recordReader struct {
 	parts [][]byte
-	short bool // a read went past the end
+	short bool // whether a read ran out of data
 }
 
+// left returns the number of unread bytes in the current piece of the record.
 func (p *recordReader) left() int { return len(p.parts[0]) }
 
-// bytes returns the next n bytes, which must lie in one part. Otherwise it sets short
-// and returns zeros.
+// bytes consumes and returns the next n bytes of an .xls record. A long record is split into pieces, and the bytes must
+// all lie in one piece. If they do not, bytes discards the rest of the record, sets p.short and returns zeros. The
+// caller can thus check for an error once, after all its reads.
 func (p *recordReader) bytes(n int) []byte {
 	for len(p.parts[0]) == 0 && len(p.parts) > 1 {
 		p.parts = p.parts[1:]
@@ -320,7 +339,8 @@ func (p *recordReader) f64() float64 {
 	return math.Float64frombits(binary.LittleEndian.Uint64(p.bytes(8)))
 }
 
-// skip skips n bytes, even across parts.
+// skip discards the next n bytes of the record, which may span several elements of p.parts. It sets p.short if too few
+// bytes remain.
 func (p *recordReader) skip(n int) {
 	for n > len(p.parts[0]) && len(p.parts) > 1 {
 		n -= len(p.parts[0])
@@ -329,7 +349,8 @@ func (p *recordReader) skip(n int) {
 	p.bytes(n)
 }
 
-// text reads a string and skips its formatting runs and phonetic data.
+// text reads a string from an .xls record. The string begins with its length and a byte of flags. The flags say whether
+// formatting data (flag 8) or pronunciation data (flag 4) follows the characters. Such data is skipped.
 func (p *recordReader) text() string {
 	length, flags := p.u16(), p.u8()
 	trailer := 0
@@ -344,8 +365,11 @@ func (p *recordReader) text() string {
 	return text
 }
 
-// chars reads length characters of one or two bytes each. Where a string continues in
-// the next part, that part starts with new flags.
+// chars reads the characters of a string from an .xls record. The length parameter counts UTF-16 code units. The flags
+// parameter is a byte from the string's header: each unit takes two bytes if bit 0 is set, and otherwise one byte.
+//
+// A long record is split into pieces. If the string continues in the next piece, that piece starts with a new flags
+// byte.
 func (p *recordReader) chars(length, flags int) string {
 	units := make([]uint16, 0, length)
 	for len(units) < length && !p.short {

@@ -12,14 +12,15 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// archive is an .xlsx file with a budget of bytes that may still be unpacked.
+// archive is an open .xlsx or .docx file. Both formats are ZIP archives of XML files, called parts. To guard against
+// ZIP bombs, left limits the total number of bytes unpacked from all parts.
 type archive struct {
 	*zip.Reader
 	left io.LimitedReader
 }
 
-// openArchive opens an .xlsx or .docx file. Small elements cost work that the budget of bytes does not limit, so the
-// readers also count parts, relationships and sheets.
+// openArchive opens the content of an .xlsx or .docx file as a ZIP archive. It returns [ErrLarge] if the archive has
+// more than maxParts files, because many tiny files cost time without reaching the limit on unpacked bytes.
 func openArchive(b []byte) (*archive, error) {
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
@@ -31,8 +32,9 @@ func openArchive(b []byte) (*archive, error) {
 	return &archive{z, io.LimitedReader{N: maxUnzip}}, nil
 }
 
-// walkPart walks the XML of a part, matching its name in any case and with either kind of slash. A missing part is
-// treated as empty, because some are optional, such as the shared strings.
+// walkPart parses the named XML file in the archive, and calls visit for each token. File names are compared without
+// regard to case or to the direction of slashes. A missing file is treated as empty, because some files are optional.
+// walkPart returns [ErrLarge] if too many bytes have been unpacked from the archive in total.
 func (a *archive) walkPart(name string, visit func(*markup) error) error {
 	i := slices.IndexFunc(a.File, func(f *zip.File) bool {
 		return strings.EqualFold(strings.ReplaceAll(f.Name, `\`, "/"), name)
@@ -47,7 +49,8 @@ func (a *archive) walkPart(name string, visit func(*markup) error) error {
 	}
 	defer part.Close()
 
-	// walk takes a spent budget for the end of the part, so the budget is checked before its result.
+	// Read through a.left, which limits the unpacked bytes. Reaching that limit looks to walk like the normal end of
+	// the file, so test the limit afterwards.
 	a.left.R = part
 	err = walk(&a.left, false, visit)
 	if a.left.N <= 0 {
@@ -56,8 +59,9 @@ func (a *archive) walkPart(name string, visit func(*markup) error) error {
 	return err
 }
 
-// relations returns the parts that a part refers to, keyed both by relationship id and
-// by the last segment of the relationship type. The part "" stands for the archive as a whole.
+// relations returns the links from one file of an .xlsx or .docx archive to the archive's other files. The part
+// parameter is the path of that file, or "" for the archive's top-level links. Each target path is stored under two
+// keys: the link's id, such as "rId1", and the last segment of the link's type, such as "sharedStrings".
 func (a *archive) relations(part string) (map[string]string, error) {
 	dir, base := path.Split(part)
 	targets := map[string]string{}
@@ -88,8 +92,8 @@ func (a *archive) relations(part string) (map[string]string, error) {
 	return targets, nil
 }
 
-// ReadXLSX reads a workbook of Excel 2007 or later. It uses the stored values of
-// formulas and ignores macros.
+// ReadXLSX extracts the cell text from an .xlsx workbook (Excel 2007 or later). For a formula, it uses the result saved
+// in the file. It ignores macros.
 func ReadXLSX(content []byte) (*Book, error) {
 	zipped, err := openArchive(content)
 	if err != nil {
@@ -133,10 +137,12 @@ func ReadXLSX(content []byte) (*Book, error) {
 	return book, nil
 }
 
-// sheetRef is a sheet as its workbook lists it. id is that of the relationship which leads to its part.
+// sheetRef is one item in an .xlsx workbook's list of sheets. The id field is the key under which [archive.relations]
+// returns the path of the sheet's XML file. The state field says whether the sheet is hidden.
 type sheetRef struct{ name, id, state string }
 
-// listSheets reads the main part of a workbook, which names its sheets.
+// listSheets returns the sheets of an .xlsx workbook, in order. The part parameter is the path of the workbook's main
+// XML file, such as "xl/workbook.xml". It returns [ErrLarge] if there are more than maxSheets sheets.
 func (a *archive) listSheets(part string) (sheets []sheetRef, err error) {
 	err = a.walkPart(part, func(token *markup) error {
 		switch {
@@ -153,8 +159,8 @@ func (a *archive) listSheets(part string) (sheets []sheetRef, err error) {
 	return sheets, nil
 }
 
-// sharedStrings reads the table of strings that cells refer to by index, without
-// phonetic runs.
+// sharedStrings returns the string table of an .xlsx workbook. Text cells refer to these strings by index. The part
+// parameter is the path of the table's XML file in the archive. Pronunciation hints are omitted from the strings.
 func (a *archive) sharedStrings(part string) ([]string, error) {
 	var shared []string
 	var text strings.Builder
@@ -162,8 +168,8 @@ func (a *archive) sharedStrings(part string) ([]string, error) {
 	phonetic := false
 	size := 0
 
-	// si is a string and t a piece of its text. rph is a guide to pronunciation, whose t is no part of the string. An
-	// empty element, such as <t/>, has no closing token that would reset a flag.
+	// <si> is one string, and each <t> in it holds a piece of the text. <rPh> is a pronunciation hint. A self-closing
+	// element such as <t/> must not set a flag, because no end tag would reset the flag.
 	err := a.walkPart(part, func(token *markup) error {
 		switch {
 		case token.opens("t"):
@@ -192,17 +198,18 @@ func (a *archive) sharedStrings(part string) ([]string, error) {
 	return shared, nil
 }
 
-// sheetReader reads the cells of one sheet.
+// sheetReader holds the state for parsing the XML of one .xlsx sheet into a [Book].
 type sheetReader struct {
 	book         *Book
 	shared       []string
 	line, column int
-	kind         string // the cell's type; "s" is a shared string
+	kind         string // the cell's type; "s" means that value is an index into shared
 	value        strings.Builder
-	inside       bool // within the cell's value or text
+	inside       bool // whether text is being collected in value
 }
 
-// visit reads one token of the sheet. c is a cell, v its value, and t the text of an inline string.
+// visit handles one XML token of an .xlsx sheet, and stores each finished cell in c.book. In the XML, <c> is a cell,
+// <v> holds the cell's value, and <t> holds text that is stored directly in the cell.
 func (c *sheetReader) visit(token *markup) error {
 	switch {
 	case token.isText():
@@ -235,7 +242,8 @@ func (c *sheetReader) visit(token *markup) error {
 	return nil
 }
 
-// endCell writes the cell that has just been read.
+// endCell stores the .xlsx cell that has just been parsed in c.book. A cell of type "s" holds an index into the
+// workbook's string table, and is replaced by that string. endCell returns [ErrDamaged] if the index is invalid.
 func (c *sheetReader) endCell() error {
 	text := c.value.String()
 	if c.kind == "s" {
@@ -253,7 +261,8 @@ func (c *sheetReader) endCell() error {
 	return c.book.Put(c.line, c.column, text)
 }
 
-// merge records a range of merged cells, such as "A2:B5", if it spans several rows.
+// merge records a range of merged cells, such as "A2:B5", so that the cell's text can later be copied into the rows
+// below. A range within a single row needs no copy, and is ignored.
 func (c *sheetReader) merge(ref string) {
 	from, to, _ := strings.Cut(ref, ":")
 	column, top := parseCellRef(from)
@@ -263,8 +272,8 @@ func (c *sheetReader) merge(ref string) {
 	}
 }
 
-// parseCellRef parses "AB12" as column 27 and line 12. A missing column is -1, a missing
-// line 0.
+// parseCellRef parses a spreadsheet cell reference. Columns count from 0 and lines from 1, so "AB12" gives column 27
+// and line 12. The column is -1 if there are no letters, and the line is 0 if there is no number.
 func parseCellRef(at string) (column, line int) {
 	i := 0
 	for ; i < len(at) && i < 4 && at[i]|' ' >= 'a' && at[i]|' ' <= 'z'; i++ {
@@ -274,5 +283,6 @@ func parseCellRef(at string) (column, line int) {
 	return column - 1, line
 }
 
-// cellEscapes replaces the escaped carriage returns of workbooks with spaces, and restores escaped underscores.
+// cellEscapes decodes two escape sequences in .xlsx text. An escaped carriage return becomes a space, and an escaped
+// underscore becomes "_".
 var cellEscapes = strings.NewReplacer("_x000D_", " ", "_x005F_", "_")

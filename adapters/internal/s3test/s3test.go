@@ -1,4 +1,5 @@
-// Package s3test gives a test a real S3 server: SeaweedFS, whose program weed must be on the PATH.
+// Package s3test starts a real S3 server for the tests that store attachments in a bucket. The server is SeaweedFS,
+// whose executable "weed" must be on the PATH.
 //
 //	server := s3test.Start(t)
 //	attachments, err := attachmentbucket.New("s3://"+server.NewBucket(t), server.Getenv)
@@ -20,19 +21,21 @@ import (
 	"github.com/minio/minio-go/v7/pkg/credentials"
 )
 
-// EnvEnable is the variable that enables the tests on a bucket. If it is empty, they are skipped.
+// EnvEnable names the environment variable that enables the S3 tests. They are skipped if the variable is unset or
+// empty.
 const EnvEnable = "MOTCUA_TEST_S3"
 
-// Server is a running S3 server that demands signed requests.
+// Server is a local S3 server for tests, started by [Start]. It accepts only signed requests.
 type Server struct {
-	// Client may do everything.
+	// Client is connected to the server with administrator rights.
 	Client *minio.Client
-	// Env has the AWS variables that lead to the server, by name.
+	// Env holds the AWS environment variables for the server's address and credentials, such as AWS_ENDPOINT_URL.
 	Env map[string]string
 }
 
-// Start starts a server on loopback, which takes some seconds, and stops it when the test ends. It skips the test if
-// the variable [EnvEnable] is unset or empty.
+// Start starts an S3 server on the loopback interface, and waits until it responds, which takes a few seconds. The
+// server stops when the test ends. Start skips the test if the environment variable named by [EnvEnable] is unset or
+// empty.
 func Start(t testing.TB) *Server {
 	t.Helper()
 	if os.Getenv(EnvEnable) == "" {
@@ -46,8 +49,8 @@ func Start(t testing.TB) *Server {
 	users := fmt.Appendf(nil, `{"identities": [{"name": "test", "credentials": [{"accessKey": %q, "secretKey": %q}], "actions": ["Admin"]}]}`, key, secret)
 	check(t, os.WriteFile(usersFile, users, 0o600))
 
-	// So that several servers can run at once, the listeners get free ports, and the unused Iceberg catalogue, whose
-	// default port is fixed, is turned off with port 0.
+	// Give every listener a free port, so that several servers can run at once. Port 0 turns off the unused Iceberg
+	// catalogue, which would otherwise listen on a fixed port.
 	args := []string{
 		"server", "-dir=" + dir, "-ip=127.0.0.1", "-master.volumeSizeLimitMB=64", "-volume.max=100",
 		"-s3", "-s3.config=" + usersFile, "-s3.port.iceberg=0",
@@ -68,7 +71,7 @@ func Start(t testing.TB) *Server {
 	weed.Stderr = &log
 	check(t, weed.Start())
 	stop := func() {
-		_ = weed.Process.Kill() // it may be gone
+		_ = weed.Process.Kill() // the process may already have exited
 		_ = weed.Wait()
 	}
 	t.Cleanup(stop)
@@ -97,7 +100,7 @@ func Start(t testing.TB) *Server {
 	}
 }
 
-// Getenv returns a variable of Env.
+// Getenv returns s.Env[name]. Use it in place of [os.Getenv] to point an S3 client at the server.
 func (s *Server) Getenv(name string) string { return s.Env[name] }
 
 // NewBucket creates an empty bucket and returns its name.
@@ -108,7 +111,7 @@ func (s *Server) NewBucket(t testing.TB) string {
 	return name
 }
 
-// Keys returns the keys of a bucket, one for each version of an object.
+// Keys returns the keys of all objects in the bucket. A key appears once for each stored version of its object.
 func (s *Server) Keys(t testing.TB, bucket string) (keys []string) {
 	t.Helper()
 	everything := minio.ListObjectsOptions{Recursive: true, WithVersions: true}
@@ -121,7 +124,8 @@ func (s *Server) Keys(t testing.TB, bucket string) (keys []string) {
 	return keys
 }
 
-// freePorts returns n different ports that were free a moment ago.
+// freePorts returns n distinct TCP ports that are free on the loopback interface. The ports are not reserved, so
+// another process could take them before the caller does.
 func freePorts(t testing.TB, n int) (ports []int) {
 	for range n {
 		l, err := net.Listen("tcp", "127.0.0.1:0")

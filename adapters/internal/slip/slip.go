@@ -1,5 +1,6 @@
-// Package slip draws the printed forms of a one-stop office as HTML, for the staff, for applicants and for the API.
-// In Viet Nam, their layout and wording are prescribed by law.
+// Package slip renders slips as HTML. A slip is a printed form that an office issues, such as the receipt for an
+// application. The officers' web UI, the public pages and the HTTP API all use this package. In Viet Nam, the layout
+// and wording of the forms are prescribed by law.
 package slip
 
 import (
@@ -16,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Style is the style sheet of what [Sheet.Draw] returns. It builds on [web.Style].
+// Style is the CSS for the HTML that [Sheet.Draw] returns. A page must also include [web.Style].
 //
 //go:embed slip.css
 var Style string
@@ -26,15 +27,17 @@ var templateFiles embed.FS
 
 var templates = web.NewTemplates(templateFiles, template.FuncMap{"head": head})
 
-// Sheet is a slip with what its drawing needs besides.
+// Sheet holds the template data for rendering one slip (a printed form, such as a receipt).
 type Sheet struct {
-	Slip   view.Slip     // what is drawn
-	Site   string        // where the applicant can look the case up; "" if nowhere
-	QRCode template.HTML // leads to the case at Site; "" without a site or a code
-	First  int           // the number of the first row of a logbook
+	Slip   view.Slip     // the content of the form
+	Site   string        // URL of the site where applicants can look up their case, or ""
+	QRCode template.HTML // links to the case on Site; "" if there is no Site or no look-up code
+	First  int           // the number at which row numbering starts, if the form is a table of cases
 }
 
-// New returns the sheet of a slip. site is the server's public address. If it is empty, the sheet has no QR code.
+// New prepares a slip (a printed form, such as a receipt) for rendering. The site parameter is the server's public URL.
+// If site and the slip's look-up code are both set, the sheet includes a QR code with which the applicant can look up
+// the case.
 func New(slip *view.Slip, site string) (Sheet, error) {
 	sheet := Sheet{Slip: *slip, Site: strings.TrimSuffix(site, "/")}
 	if slip.Code == "" || site == "" {
@@ -49,15 +52,17 @@ func New(slip *view.Slip, site string) (Sheet, error) {
 	return sheet, nil
 }
 
-// LookupURL returns the target of the QR code on a receipt.
+// LookupURL returns the URL at which an applicant can look up a case, for the QR code on a receipt. The parameters are
+// the server's public URL, the case number, and the secret look-up code printed on the receipt.
 func LookupURL(site, number, letters string) string {
 	return site + "/lookup?" + url.Values{"number": {number}, "letters": {letters}}.Encode()
 }
 
-// Row returns the number of the logbook row with index i.
+// Row returns the row number to print for the case with index i in a logbook (a printed table of cases).
 func (s Sheet) Row(i int) int { return s.First + i }
 
-// Draw returns the slip as an article, for a page in a language.
+// Draw renders the slip (a printed form) as an HTML fragment, for embedding in a web page. The lang parameter is the
+// language of that page.
 func (s Sheet) Draw(lang i18n.Lang) (template.HTML, error) {
 	var article strings.Builder
 	if err := templates.Execute(&article, "slip", lang, s); err != nil {
@@ -66,7 +71,8 @@ func (s Sheet) Draw(lang i18n.Lang) (template.HTML, error) {
 	return template.HTML(article.String()), nil
 }
 
-// Write writes a slip as a self-contained page for printing. site is as for [New].
+// Write renders a slip (a printed form, such as a receipt) to w as a self-contained HTML page for printing. The site
+// parameter is the server's public URL, which is used for a QR code. If site is "", the page has no QR code.
 func Write(w io.Writer, slip *view.Slip, site string) error {
 	sheet, err := New(slip, site)
 	if err != nil {
@@ -75,18 +81,20 @@ func Write(w io.Writer, slip *view.Slip, site string) error {
 	return templates.Execute(w, "alone", slip.Language, sheet)
 }
 
-// script shows the button that prints, which is of no use without JavaScript.
+// script reveals and activates the page's print button. The button starts hidden, because it cannot work without
+// JavaScript.
 const script = `const button = document.querySelector("button");
 button.hidden = false;
 button.addEventListener("click", () => print());`
 
-// Policy returns the Content-Security-Policy of what [Write] writes, which allows only that page's style and script.
+// Policy returns the Content-Security-Policy for the printable pages that [Write] produces. It allows only the page's
+// own inline style sheet and script.
 func Policy() string {
 	return "default-src 'none'; style-src " + web.HashSource(web.Style+Style) +
 		"; script-src " + web.HashSource(script) + "; base-uri 'none'; form-action 'none'"
 }
 
-// head returns the head elements of a self-contained page.
+// head returns the security policy, style sheet and script for the <head> of pages produced by [Write].
 var head = sync.OnceValue(func() template.HTML {
 	return template.HTML(`<meta http-equiv="Content-Security-Policy" content="` + Policy() + `">
 <style>` + web.Style + Style + `</style>

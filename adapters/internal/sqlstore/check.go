@@ -7,8 +7,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CheckDistrict implements [store.Checker]. It returns a *store.CorruptError for the first damage that it finds. Each
-// check is one statement, so it sees one snapshot.
+// CheckDistrict implements [store.Checker]. It verifies that a district's derived data, such as the timer index and
+// report totals, agrees with the rows from which it was derived. It returns a *store.CorruptError for the first
+// mismatch. Concurrent writes cause no false alarms, because each check is a single SQL statement and so sees a
+// consistent snapshot.
 func (r *Reader) CheckDistrict(ctx context.Context, district string) error {
 	checks := []struct {
 		statement string // selects a damaged row
@@ -38,12 +40,13 @@ func (r *Reader) CheckDistrict(ctx context.Context, district string) error {
 	return r.checkTotals(ctx, district)
 }
 
-// wrongTotals describes counts or totals that are not the sums of the summaries.
+// wrongTotals returns the error message for stored report totals that differ from the sums over the individual cases.
 func wrongTotals() i18n.Text {
 	return i18n.T("the stored totals for the overview do not match the cases in the case lists")
 }
 
-// AlteredSchema returns the error for a table, an index or a trigger that the program's migrations do not explain.
+// AlteredSchema returns a *store.CorruptError for the named table, index or trigger. A store returns it when that
+// object differs from what the migrations create, which suggests that somebody has altered the database.
 func AlteredSchema(name string) error {
 	why := i18n.T("the schema of the database differs in «%s» from the one that this program creates", name)
 	return &store.CorruptError{Why: why}

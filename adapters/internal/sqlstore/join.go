@@ -9,12 +9,21 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// RunProgram calls program, the function of [store.Joiner.CommitWith], in a savepoint of tx. It returns a
-// *store.ProgramError if the function is to blame, and any other error if ctx has ended or the database has failed.
+// RunProgram runs an embedding application's own SQL inside tx, the transaction that will also write a change to a
+// case. Both SQL stores use it to implement [store.Joiner.CommitWith]. The program parameter is the application's
+// callback. It runs within a savepoint, and may take up to [store.JoinTimeout].
 //
-// after is SQL that is sent with the release of the savepoint, and may be empty. isDatabaseFailure reports whether an
-// error of those statements is the database's. abort must roll tx back; it is called on another goroutine if the time
-// is up or ctx ends while the function runs.
+// RunProgram returns a *store.ProgramError if the callback fails, times out or leaves tx unusable. Any other error
+// means that ctx has ended or the database has failed.
+//
+// The remaining parameters adapt RunProgram to a database:
+//
+//   - The after parameter is SQL to execute once the callback has succeeded and the savepoint is released. It may be
+//     empty.
+//   - The isDatabaseFailure function is called if releasing the savepoint or executing that SQL fails. It reports
+//     whether the database, rather than the callback, is to blame.
+//   - The abort function must roll back tx. It is called on another goroutine if the time runs out or ctx ends while
+//     the callback is running.
 func RunProgram(
 	ctx context.Context,
 	tx *sql.Tx,
@@ -27,19 +36,19 @@ func RunProgram(
 		return err
 	}
 
-	// The function may ignore its context, so abort is called without waiting for it to return.
+	// Abort as soon as the time is up, without waiting for the callback to return, because it may ignore its context.
 	limited, cancel := context.WithTimeout(ctx, store.JoinTimeout)
 	defer cancel()
 	preventAbort := context.AfterFunc(limited, abort)
-	defer preventAbort() // if the function panics, the deferred cancel would otherwise start abort
+	defer preventAbort() // if the callback panics, the deferred cancel would otherwise start the abort
 
 	err := program(limited, tx)
-	// If abort has started, the transaction is lost, even if the function has succeeded. The function may also see the
-	// deadline and return just before abort starts, which limited.Err reveals.
+	// If the abort has started, the transaction is lost even if the callback succeeded. Check limited.Err too, because
+	// the callback may see the deadline and return just before the abort starts.
 	isAbortPrevented := preventAbort()
 	isInTime := isAbortPrevented && limited.Err() == nil
 	switch {
-	case ctx.Err() != nil: // this ends limited too, so it is tested first, or the function would be blamed
+	case ctx.Err() != nil: // test this first, because a cancellation would otherwise look like a timeout
 		return ctx.Err()
 	case !isInTime:
 		return &store.ProgramError{Err: fmt.Errorf("%w: %w", store.ErrTooSlow, limited.Err())}
@@ -47,13 +56,13 @@ func RunProgram(
 		return &store.ProgramError{Err: err}
 	}
 
-	// The savepoint is gone if the function has ended the transaction, even if it has begun another.
+	// Releasing the savepoint fails if the callback has ended the transaction, even if it has begun another.
 	if _, err := tx.ExecContext(ctx, "release savepoint motcua_program; "+after); err != nil {
-		if ctx.Err() != nil { // the cancellation may have caused the failure, so the function is not blamed
+		if ctx.Err() != nil { // the cancellation may have caused the failure, so do not blame the callback
 			return err
 		}
-		// ErrTxDone means that the function has called Commit or Rollback. It has no code from the database, so
-		// isDatabaseFailure would take it for an outage.
+		// ErrTxDone means that the callback has called Commit or Rollback. Test for it separately, because it has no
+		// database error code, and isDatabaseFailure would mistake it for an outage.
 		if isProgramsFault := errors.Is(err, sql.ErrTxDone) || !isDatabaseFailure(err); isProgramsFault {
 			return Unusable(err)
 		}
@@ -62,12 +71,18 @@ func RunProgram(
 	return nil
 }
 
-// Unusable returns the error for a transaction that a program's function has kept from committing.
+// Unusable returns a *store.ProgramError that wraps both store.ErrTxUnusable and cause. It reports that an
+// application's callback for [store.Joiner.CommitWith] has left the transaction unable to commit, for example by
+// rolling it back.
 func Unusable(cause error) error {
 	return &store.ProgramError{Err: fmt.Errorf("%w: %w", store.ErrTxUnusable, cause)}
 }
 
-// JoinedOutcome returns the results of CommitWith for the error of its transaction, which translate converts.
+// JoinedOutcome builds the return values of [store.Joiner.CommitWith], which commits an application's own SQL together
+// with a change to a case. The outcome and err parameters are the result of that transaction.
+//
+// If the application's callback failed (a *store.ProgramError), JoinedOutcome returns a Failed outcome and a nil error.
+// It passes any other error to the translate function, which converts driver errors to store errors.
 func JoinedOutcome(outcome store.Outcome, err error, translate func(error) error) (store.Outcome, error) {
 	if _, isProgramsFault := errors.AsType[*store.ProgramError](err); isProgramsFault {
 		return store.Outcome{Kind: store.Failed, Err: err}, nil

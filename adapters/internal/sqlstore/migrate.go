@@ -9,16 +9,19 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The first migration of each store marks a database with its schema edition. Migrations lead only from one schema of
-// an edition to the next.
+// A schema edition is a generation of the database schema. Each store's first migration records the edition in the
+// database. Migrations upgrade a database within its edition, but never convert it to another edition.
 const (
-	// edition is that of release 0.4.0. It must not rise, because the databases of every release would be refused.
+	// edition is the current schema edition, introduced in release 0.4.0. Do not raise it, because all existing
+	// databases would then be refused.
 	edition = 16
-	// lastIncompatibleEdition is that of [store.LastIncompatibleRelease] and of the releases before it.
+	// lastIncompatibleEdition is the schema edition of [store.LastIncompatibleRelease] and of the releases before it.
 	lastIncompatibleEdition = 12
 )
 
-// CheckEdition returns a [*store.EditionError] unless the schema edition of a database is that of this program.
+// CheckEdition returns a [*store.EditionError] if this program cannot use or upgrade a database's schema. Stores call
+// it when they open a database, and pass the schema edition that the database has recorded. An edition is a generation
+// of the schema; migrations cannot convert one edition into another.
 func CheckEdition(found int64) error {
 	switch found {
 	case edition:
@@ -29,11 +32,12 @@ func CheckEdition(found int64) error {
 	return &store.EditionError{Found: found, Wanted: edition}
 }
 
-// Migrations are a store's SQL files in the folder migration, numbered from 1. The version of a database is the number
-// of those applied to it. A released migration never changes.
+// Migrations holds a store's schema migrations, which are the files migration/*.sql, numbered from 1. A database's
+// version is the number of migrations that have been applied to it. A released migration must never change.
 //
-// No release may write once a later one has migrated: it would decide by older rules, and an entry of an older rules
-// edition after one of a newer fails the audit for good. So a new rules edition needs a migration too.
+// Add a migration whenever the engine gets a new version of its decision logic (a rules edition), even if the schema is
+// unchanged. Older releases then refuse to write to the database. If they could still write, a case's journal could go
+// back from newer rules to older ones, and the case would permanently fail its audit.
 type Migrations struct{ fs.FS }
 
 // Files returns the paths of the migrations, in order.
@@ -45,7 +49,8 @@ func (m Migrations) Files() []string {
 // Count returns the number of migrations.
 func (m Migrations) Count() int64 { return int64(len(m.Files())) }
 
-// CheckVersion returns ErrNewer if more migrations were applied to a database than this program knows.
+// CheckVersion returns store.ErrNewer if a newer release has migrated the database. The applied parameter is the number
+// of migrations that the database has had. The known parameter is the number that this program contains.
 func CheckVersion(applied, known int64) error {
 	if applied > known {
 		return fmt.Errorf("%w: its schema has version %d, and this program knows only %d", store.ErrNewer, applied, known)
@@ -53,11 +58,15 @@ func CheckVersion(applied, known int64) error {
 	return nil
 }
 
-// notForReaders is the line by which a migration says that a program can read a database that lacks it.
+// notForReaders is a marker comment for a migration file. It declares that a database can still be opened read-only
+// without that migration. See [Migrations.CheckReadable].
 const notForReaders = "-- Readers do not need this migration.\n"
 
-// CheckReadable returns ErrOlder unless a database, given the number of migrations applied to it, can be read as it
-// is. Reading a backup or an audit copy does not migrate it, so it stays readable only while that holds.
+// CheckReadable checks whether a database can be read without migrating it. It is called when a database, such as a
+// backup, is opened read-only. The applied parameter is the number of migrations that the database has had.
+//
+// A migration file can declare, with the comment in [notForReaders], that reading does not depend on it. CheckReadable
+// returns store.ErrOlder if any pending migration lacks that comment.
 func (m Migrations) CheckReadable(applied int64) error {
 	files := m.Files()
 	for pending := applied; pending < int64(len(files)); pending++ {
@@ -72,8 +81,12 @@ func (m Migrations) CheckReadable(applied int64) error {
 	return nil
 }
 
-// CheckNoExternalCases returns a [*store.ExternalCasesError] if a migration would remove external cases from a
-// database, given the number of migrations applied to it.
+// CheckNoExternalCases guards against losing data when a database of release 0.4.0 is upgraded. That release could
+// import lists of cases from other systems, and upgrading deletes those lists. If the database has any,
+// CheckNoExternalCases returns a [*store.ExternalCasesError].
+//
+// The applied parameter is the number of migrations that the database has had, which identifies its release. The
+// selectAll function runs a query on the database.
 func CheckNoExternalCases(ctx context.Context, applied int64, selectAll Query) error {
 	const withExternalCases = 1 // the schema of 0.4.0
 	if applied != withExternalCases {

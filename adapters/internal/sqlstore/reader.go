@@ -1,6 +1,6 @@
-// Package sqlstore holds what the SQLite and PostgreSQL stores share: migrations, row types, and
-// the reads, which are the same because both schemas have the same columns. Writes differ between
-// the databases and stay in the stores. A store embeds a [Reader]:
+// Package sqlstore contains the code that the SQLite and PostgreSQL stores share: read queries, row types and migration
+// checks. The read queries can be shared because both schemas have the same columns. Writes differ between the
+// databases, so each store implements its own. A store embeds a [Reader]:
 //
 //	s.Reader = sqlstore.NewReader(sqlstore.Dialect{Get: s.get, Select: s.all, …})
 package sqlstore
@@ -22,42 +22,47 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Query runs a statement and scans the result into dest. It returns the errors of package store; a
-// missing single row is store.ErrNotFound.
+// Query is a function that runs a SQL statement and scans the result into dest. It must translate driver errors into
+// the errors of package store. If it expects a single row and finds no row, it returns store.ErrNotFound.
 type Query func(ctx context.Context, dest any, statement string, args ...any) error
 
-// Dialect is what a [Reader] needs from a store.
+// Dialect holds the functions and SQL statements that differ between SQLite and PostgreSQL. Each store passes its own
+// Dialect to [NewReader].
 type Dialect struct {
 	// Get reads one row, and Select reads all rows into a slice.
 	Get, Select Query
-	// Instant converts a time to a parameter. The zero time sorts before all others.
+	// Instant converts a time to a SQL parameter. The zero time must sort before all other times.
 	Instant func(time.Time) any
-	// IDs converts a list of district ids to a parameter.
+	// IDs converts a list of district ids to a single SQL parameter.
 	IDs func([]int64) any
-	// CaseIDs converts a list of case ids to a parameter.
+	// CaseIDs converts a list of case ids to a single SQL parameter.
 	CaseIDs func([]uuid.UUID) any
-	// MoveSweeps moves the sweep bounds of cases to their wake times, unless a case has changed
-	// since it was read. It does nothing in a read-only store.
+	// MoveSweeps is called for cases whose timers were checked too early. It sets each case's sweep_at column, the time
+	// of the next check, to the time of its next timer or of its last entry, whichever is later. It skips a case that
+	// has changed since it was read, and does nothing in a read-only store.
 	MoveSweeps func(ctx context.Context, district string, cases []SweptRow) error
-	// Summaries returns [SQLSummaries] in the form that the database plans best for q.
+	// Summaries returns the variant of [SQLSummaries] that the database executes most efficiently for q.
 	Summaries func(q *store.SummaryQuery) string
-	// These statements differ between the databases.
+	// These are the SQL statements that each database needs in its own syntax.
 	AllDistricts, OneDistrict, CasesByNumberEnd, SearchSummaries, AwaitingAnswer string
-	// So do these, which take a list of district ids.
+	// These statements also differ between the databases, and take a list of district ids as a parameter.
 	Count, SomeDistricts, SomeCursors string
 }
 
-// Reader implements the reading methods of [store.Store].
+// Reader implements the read-only methods of [store.Store] in SQL. The SQLite and PostgreSQL stores both embed a
+// Reader.
 type Reader struct{ db Dialect }
 
-// NewReader returns a Reader that reads through d.
+// NewReader returns a Reader that runs its queries through the database-specific functions in d.
 func NewReader(d Dialect) Reader { return Reader{d} }
 
-// PageSize is how many rows a stream reads at a time. No read stays open while the caller works,
-// because an open read keeps dead rows, or the WAL, from being cleaned up.
+// PageSize is the number of rows that iterators such as [Reader.Log] fetch per query. They read in pages so that no
+// query stays open while the caller works. An open query would keep the database from cleaning up dead rows or its
+// write-ahead log.
 const PageSize = 256
 
-// Clock reads the virtual clock. It reports false if the database has none.
+// Clock returns the time of the database's virtual clock, which tests and simulations use in place of the real time. If
+// the database has no virtual clock, it returns the zero time and false.
 func (r *Reader) Clock(ctx context.Context) (now time.Time, virtual bool, err error) {
 	var at Instant
 	err = r.db.Get(ctx, &at, SQLClock)
@@ -74,7 +79,9 @@ func (r *Reader) Clock(ctx context.Context) (now time.Time, virtual bool, err er
 	return at.Time, true, nil
 }
 
-// selectDistricts runs the statement for all districts, for one or for some, by the number of names.
+// selectDistricts runs a query about the named districts, and scans the rows into dest. The caller supplies three
+// versions of the SQL: for all districts, for one district and for several. The number of names selects the version,
+// and no names means all districts.
 func (r *Reader) selectDistricts(ctx context.Context, dest any, names []string, all, one, some string) error {
 	switch len(names) {
 	case 0:
@@ -90,13 +97,14 @@ func (r *Reader) selectDistricts(ctx context.Context, dest any, names []string, 
 	return r.db.Select(ctx, dest, some, r.db.IDs(ids))
 }
 
-// Directory implements [store.Store] for a database on one machine.
+// Directory implements [store.Store] for a database on one machine. It lists all districts, sorted by name.
 func (r *Reader) Directory(ctx context.Context) (all []store.Listing, err error) {
 	err = r.db.Select(ctx, &all, SQLDirectory)
 	return all, err
 }
 
-// Districts implements [store.Store].
+// Districts implements [store.Store]. For each named district, it reports where the district's logs end and whether any
+// background work is pending. With no names, it covers all districts. The result is sorted by name.
 func (r *Reader) Districts(ctx context.Context, names ...string) ([]store.District, error) {
 	var rows []headRow
 	err := r.selectDistricts(ctx, &rows, names, r.db.AllDistricts, r.db.OneDistrict, r.db.SomeDistricts)
@@ -116,7 +124,7 @@ func (r *Reader) Districts(ctx context.Context, names ...string) ([]store.Distri
 	return all, nil
 }
 
-// List implements [store.Cases].
+// List implements [store.Cases]. It returns one page of a district's case rows, in order of case id.
 func (r *Reader) List(ctx context.Context, query store.Query) ([]store.Row, error) {
 	if err := store.CheckLimit(query.Limit); err != nil {
 		return nil, err
@@ -140,15 +148,19 @@ func (r *Reader) List(ctx context.Context, query store.Query) ([]store.Row, erro
 	return rows, nil
 }
 
-// SweptRow is a case row with its sweep bound.
+// SweptRow is a case row that [Reader.Due] has read while looking for timers to fire. WakeAt is when the case's next
+// timer fires, and SweepAt is an indexed copy of that time. To save index updates, a commit that postpones a timer may
+// leave the copy unchanged, so SweepAt can be too early.
 type SweptRow struct {
 	CaseRow
 	SweepAt Instant `db:"sweep_at"`
 }
 
-// Due implements [store.Timers]. The statement selects cases by their sweep bound, which may be earlier than their
-// wake time. An undamaged case that is selected without being due is passed to [Dialect.MoveSweeps], so that the next
-// sweep can skip it.
+// Due implements [store.Timers]. It returns one page of the cases that have a timer due at or before the given time.
+//
+// The query uses sweep_at, an indexed copy of the time of each case's next timer. To save index updates, a commit that
+// postpones a timer may leave the copy unchanged. The query can thus find cases that are not yet due. Due leaves those
+// cases out, and corrects their sweep_at with [Dialect.MoveSweeps].
 func (r *Reader) Due(
 	ctx context.Context, district string, after store.PageKey, now time.Time, limit int,
 ) (due []store.Row, next store.PageKey, more bool, err error) {
@@ -168,7 +180,8 @@ func (r *Reader) Due(
 	for i := range page {
 		swept := &page[i]
 		id := swept.CaseID.UUID
-		// The bound is part of the page key, so the sweep cannot get past a row in which it is damaged.
+		// An invalid sweep_at must fail the call, because that column is part of the page key, which is needed to
+		// continue.
 		if swept.SweepAt.Invalid {
 			why := InvalidColumn("cases.sweep_at")
 			return nil, next, false, &store.CorruptError{District: district, Case: id, Why: why}
@@ -178,11 +191,12 @@ func (r *Reader) Due(
 		row, err := swept.Row(district)
 		switch {
 		case err != nil:
-			// Other damage to a row must not stop the sweep. The caller gets the error when it reads that case.
+			// Other damage to a row must not keep the remaining timers from firing. The caller gets the error when it
+			// reads that case.
 			due = append(due, store.Row{District: district, Case: id})
 		case !row.Wake.IsZero() && !row.Wake.After(now):
 			due = append(due, row)
-		default: // the wake time is later than the bound, or the case has none any more
+		default: // the case's next timer fires later, or it no longer has a timer
 			notDue = append(notDue, *swept)
 		}
 	}
@@ -193,12 +207,13 @@ func (r *Reader) Due(
 	return due, next, len(page) == limit, err
 }
 
-// Followers implements [store.Cases].
+// Followers implements [store.Cases]. It returns the ids of the cases that correct, repeat or appeal the given case.
 func (r *Reader) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
 	return r.caseIDs(ctx, district, sqlFollowers, UUID(id))
 }
 
-// CaseByNumber implements [store.Cases].
+// CaseByNumber implements [store.Cases]. It returns the id of the case with the given public case number, or
+// store.ErrNotFound.
 func (r *Reader) CaseByNumber(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
 	ids, err := r.caseIDs(ctx, district, sqlCaseByNumber, n.Series, n.Count)
 	if err != nil {
@@ -210,14 +225,17 @@ func (r *Reader) CaseByNumber(ctx context.Context, district string, n store.Numb
 	return ids[0], nil
 }
 
-// CasesByNumberEnd implements [store.Cases].
+// CasesByNumberEnd implements [store.Cases]. It finds cases by the last part of their public case number, such as
+// "1201-0001".
 func (r *Reader) CasesByNumberEnd(
 	ctx context.Context, district string, end store.Number, limit int,
 ) ([]uuid.UUID, error) {
 	return r.caseIDs(ctx, district, r.db.CasesByNumberEnd, fmt.Sprintf("%04d", end.Count), end.Series, limit)
 }
 
-// caseIDs runs a statement that selects case ids. Its first parameter is the district, and args are the others.
+// caseIDs runs a SQL statement that selects one column of case ids, and returns the ids. The statement's first
+// parameter is the district's id, and args are the remaining parameters. It returns a *store.CorruptError if a stored
+// id is malformed.
 func (r *Reader) caseIDs(ctx context.Context, district, statement string, args ...any) ([]uuid.UUID, error) {
 	var rows []ID
 	args = append([]any{DistrictID(district)}, args...)
@@ -235,7 +253,8 @@ func (r *Reader) caseIDs(ctx context.Context, district, statement string, args .
 	return ids, nil
 }
 
-// Journal implements [store.Cases].
+// Journal implements [store.Cases]. It yields a case's entries in order. The after parameter is the sequence number of
+// the last entry to skip, or 0 for the whole journal.
 func (r *Reader) Journal(
 	ctx context.Context, district string, id uuid.UUID, after int64,
 ) iter.Seq2[store.Record, error] {
@@ -245,7 +264,8 @@ func (r *Reader) Journal(
 	return pages(district, store.Record{Seq: after}, (*JournalRow).Record, readPage)
 }
 
-// Load implements [store.Cases].
+// Load implements [store.Cases]. It returns the row and the whole journal of each case in keys, using one query per
+// district.
 func (r *Reader) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, error) {
 	all := make([]store.Loaded, len(keys))
 	byDistrict := map[string]map[uuid.UUID]*store.Loaded{}
@@ -262,14 +282,15 @@ func (r *Reader) Load(ctx context.Context, keys []store.Key) ([]store.Loaded, er
 		}
 	}
 
-	// A key that is given twice was read only into its last place.
+	// If a key is repeated, only its last occurrence has been filled in, so copy the result to the others.
 	for i, key := range keys {
 		all[i] = *byDistrict[key.District][key.Case]
 	}
 	return all, nil
 }
 
-// loadInto fills in some cases of one district, by id, with one statement.
+// loadInto reads the rows and journals of several cases of one district in a single query. The cases map is keyed by
+// the ids to read, and loadInto fills in the values that it points to. The value for an unknown case stays zero.
 func (r *Reader) loadInto(ctx context.Context, district string, cases map[uuid.UUID]*store.Loaded) error {
 	var rows []*loadedRow
 	ids := r.db.CaseIDs(slices.Collect(maps.Keys(cases)))
@@ -277,7 +298,7 @@ func (r *Reader) loadInto(ctx context.Context, district string, cases map[uuid.U
 		return err
 	}
 
-	// The statement returns its rows in no order. The row of each case must precede its entries.
+	// Sort the unordered result, because addTo needs each case's own row first, and then its entries in sequence.
 	place := func(row *loadedRow) int64 {
 		if !row.IsEntry {
 			return math.MinInt64
@@ -292,7 +313,8 @@ func (r *Reader) loadInto(ctx context.Context, district string, cases map[uuid.U
 	return nil
 }
 
-// Dependents implements [store.Cases].
+// Dependents implements [store.Cases]. It returns the data that is stored alongside each case's journal, such as the
+// case's personal values and its summary for lists. An audit checks this data against the journal.
 func (r *Reader) Dependents(ctx context.Context, district string, ids []uuid.UUID) ([]store.Dependents, error) {
 	cases := r.db.CaseIDs(ids)
 	numbered, err := r.caseIDs(ctx, district, sqlNumberedCases, cases)
@@ -331,7 +353,8 @@ func (r *Reader) Dependents(ctx context.Context, district string, ids []uuid.UUI
 	return all, nil
 }
 
-// Log implements [store.Cases].
+// Log implements [store.Cases]. It yields the journal entries of all the district's cases in commit order. The after
+// parameter is the position of the last entry to skip, or 0 for the whole log.
 func (r *Reader) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	readPage := func(rows *[]JournalRow, last store.Record) error {
 		return r.db.Select(ctx, rows, sqlLog, DistrictID(district), last.Position, PageSize)
@@ -339,7 +362,8 @@ func (r *Reader) Log(ctx context.Context, district string, after int64) iter.Seq
 	return pages(district, store.Record{Position: after}, (*JournalRow).Record, readPage)
 }
 
-// ConfigLog implements [store.Registers].
+// ConfigLog implements [store.ConfigLogs]. It yields the district's configuration changes in order. The after parameter
+// is the position of the last change to skip, or 0 for the whole log.
 func (r *Reader) ConfigLog(ctx context.Context, district string, after int64) iter.Seq2[store.ConfigLogRecord, error] {
 	readPage := func(rows *[]configLogRow, last store.ConfigLogRecord) error {
 		return r.db.Select(ctx, rows, sqlConfigLogPage, DistrictID(district), last.Position, PageSize)
@@ -347,8 +371,11 @@ func (r *Reader) ConfigLog(ctx context.Context, district string, after int64) it
 	return pages(district, store.ConfigLogRecord{Position: after}, (*configLogRow).record, readPage)
 }
 
-// pages yields the values that follow after, and ends at the first error. readPage fetches the [PageSize] rows that
-// follow the value last, and convert makes a value of a row.
+// pages returns an iterator that reads a long query result page by page. The iterator stops at the first error.
+//
+// The readPage function must fetch up to [PageSize] rows that follow a given value. It first gets the value of the
+// after parameter, and from then on the last value yielded. The convert function turns each row into the value to
+// yield.
 func pages[R, T any](
 	district string, after T, convert func(row *R, district string) (T, error), readPage func(rows *[]R, last T) error,
 ) iter.Seq2[T, error] {
@@ -381,7 +408,8 @@ func pages[R, T any](
 	}
 }
 
-// Command implements [store.Cases].
+// Command implements [store.Cases]. It returns the journal entry that was created by the command with the given id, or
+// store.ErrNotFound.
 func (r *Reader) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
 	var row JournalRow
 	if err := r.db.Get(ctx, &row, SQLCommand, DistrictID(district), UUID(command)); err != nil {
@@ -390,7 +418,8 @@ func (r *Reader) Command(ctx context.Context, district string, command uuid.UUID
 	return row.Record(district)
 }
 
-// Cursor implements [store.Cursors].
+// Cursor implements [store.Cursors]. It returns the last position in the district's log that the background task named
+// by reader has processed, or 0 if no position is stored.
 func (r *Reader) Cursor(ctx context.Context, district, reader string) (position int64, err error) {
 	err = r.db.Get(ctx, &position, sqlCursor, DistrictID(district), reader)
 	if errors.Is(err, store.ErrNotFound) {
@@ -399,7 +428,8 @@ func (r *Reader) Cursor(ctx context.Context, district, reader string) (position 
 	return position, err
 }
 
-// Cursors implements [store.Cursors].
+// Cursors implements [store.Cursors]. It returns the last log position that each background task has processed, keyed
+// by district and then by task name. If no districts are given, it covers all districts.
 func (r *Reader) Cursors(ctx context.Context, districts ...string) (map[string]map[string]int64, error) {
 	var rows []struct {
 		District string `db:"name"`
@@ -418,7 +448,8 @@ func (r *Reader) Cursors(ctx context.Context, districts ...string) (map[string]m
 	return all, err
 }
 
-// Private implements [store.PrivateValues].
+// Private implements [store.PrivateValues]. It returns the personal data of each case, in the order of ids. Personal
+// data is stored outside the journal, so that it can be erased.
 func (r *Reader) Private(ctx context.Context, district string, ids []uuid.UUID) ([][]store.PrivateValue, error) {
 	var rows []struct {
 		CaseID ID `db:"case_id"`
@@ -444,7 +475,8 @@ func (r *Reader) Private(ctx context.Context, district string, ids []uuid.UUID) 
 	return values, nil
 }
 
-// Search implements [store.PrivateValues].
+// Search implements [store.PrivateValues]. It returns at most limit cases that have a searchable personal value, such
+// as the applicant's name, beginning with text.
 func (r *Reader) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
 	from, until := prefixRange(text)
 
@@ -463,7 +495,8 @@ func (r *Reader) Search(ctx context.Context, district, text string, limit int) (
 	}
 }
 
-// prefixRange returns the half-open range of the values that begin with text. It is empty for "".
+// prefixRange returns the bounds for a prefix search in SQL: a UTF-8 value begins with text if from <= value < until.
+// If text is "", the range matches nothing.
 func prefixRange(text string) (from, until []byte) {
 	if text == "" {
 		return []byte{}, []byte{}
@@ -471,19 +504,21 @@ func prefixRange(text string) (from, until []byte) {
 	return []byte(text), append([]byte(text), 0xff) // greater than any byte of UTF-8
 }
 
-// CasesByHandle implements [store.PrivateValues].
+// CasesByHandle implements [store.PrivateValues]. It finds one applicant's cases by their handle, a keyed hash that
+// identifies the applicant.
 func (r *Reader) CasesByHandle(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
 	return r.caseIDs(ctx, district, sqlCasesByHandle, handle, limit)
 }
 
-// Item implements [store.Items].
+// Item implements [store.Items]. It returns one value from the key-value store, or store.ErrNotFound.
 func (r *Reader) Item(ctx context.Context, kind, district, name string) ([]byte, error) {
 	var value []byte
 	err := r.db.Get(ctx, &value, sqlItem, DistrictID(district), kind, name)
 	return value, err
 }
 
-// Items implements [store.Items].
+// Items implements [store.Items]. It returns the key-value items of one kind in a district, or in all districts if
+// district is "".
 func (r *Reader) Items(ctx context.Context, kind, district string) (all []store.Item, err error) {
 	if district == "" {
 		err = r.db.Select(ctx, &all, sqlAllItems, kind)
@@ -493,7 +528,8 @@ func (r *Reader) Items(ctx context.Context, kind, district string) (all []store.
 	return all, err
 }
 
-// Secret implements [store.PrivateValues].
+// Secret implements [store.PrivateValues]. It returns the district's random key for keyed hashes of personal data, such
+// as the hash that identifies an applicant.
 func (r *Reader) Secret(ctx context.Context, district string) ([]byte, error) {
 	var secret []byte
 	if err := r.db.Get(ctx, &secret, sqlSecret, DistrictID(district)); err != nil {
@@ -502,7 +538,8 @@ func (r *Reader) Secret(ctx context.Context, district string) ([]byte, error) {
 	return secret, nil
 }
 
-// ListDefinitions implements [store.Definitions].
+// ListDefinitions implements [store.Definitions]. It returns the published procedure files in the order in which they
+// were stored. The after parameter is the number of files to skip.
 func (r *Reader) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
 	var rows []definitionRow
 	if err := r.db.Select(ctx, &rows, sqlDefinitions, after); err != nil {

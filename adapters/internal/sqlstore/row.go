@@ -14,26 +14,28 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// DistrictID returns the district_id for a name: the first eight bytes of its SHA-256. It needs no
-// lookup and no sequence, and is the same in every database.
+// DistrictID returns the value of the district_id column for the district with the given name. The id is the first
+// eight bytes of the name's SHA-256 hash, so it needs no database lookup and is the same in every database.
 func DistrictID(district string) int64 {
 	h := sha256.Sum256([]byte(district))
 	return int64(binary.BigEndian.Uint64(h[:]))
 }
 
-// InvalidColumn returns the message for a column that holds a value no store writes.
+// InvalidColumn returns the message for a store.CorruptError about a value that motcua would never have written. The
+// column parameter names the affected column or table, such as "cases.sweep_at".
 func InvalidColumn(column string) i18n.Text {
 	return i18n.T("the column «%s» contains an invalid value", column)
 }
 
-// ID scans a column of ids; NULL becomes uuid.Nil. A bad value sets Invalid instead of failing the
-// scan, so that the caller can name the damaged row.
+// ID is a scan destination for a nullable UUID column. NULL becomes uuid.Nil. A malformed value sets Invalid instead of
+// failing the scan, so that the caller can report which row is damaged.
 type ID struct {
 	uuid.UUID
-	Invalid bool // not an id, or all zeroes instead of NULL
+	Invalid bool // the column holds something other than NULL or a non-zero UUID
 }
 
-// Scan implements [sql.Scanner].
+// Scan implements [sql.Scanner]. It never returns an error. Instead, it sets id.Invalid if the value is malformed or is
+// the all-zero UUID.
 func (id *ID) Scan(value any) error {
 	*id = ID{}
 	if value == nil {
@@ -48,21 +50,23 @@ func (id *ID) Scan(value any) error {
 	return nil
 }
 
-// UUID is an id as the argument of a statement.
+// UUID wraps a uuid.UUID for use as a SQL parameter, so that it is sent as 16 bytes rather than as text.
 type UUID uuid.UUID
 
 // Value implements [driver.Valuer]. It returns the 16 bytes.
 func (id UUID) Value() (driver.Value, error) { return id[:], nil }
 
-// Instant scans a timestamp, or microseconds since 1970; NULL becomes the zero time. As with [ID],
-// a bad value such as infinity sets Invalid.
+// Instant is a scan destination for a nullable time column. It accepts a timestamp (PostgreSQL) or microseconds since
+// 1970 (SQLite). NULL becomes the zero time. A bad value, such as infinity, sets Invalid instead of failing the scan,
+// so that the caller can report which row is damaged.
 type Instant struct {
 	time.Time
 	NotNull bool
-	Invalid bool // not an instant, or the zero time instead of NULL
+	Invalid bool // the column holds something other than NULL or a non-zero time
 }
 
-// Scan implements [sql.Scanner].
+// Scan implements [sql.Scanner]. It reads a time.Time or an int64 of microseconds since 1970, and converts it to UTC.
+// It never returns an error. Instead, it sets t.Invalid if a non-NULL value has another type or is the zero time.
 func (t *Instant) Scan(value any) error {
 	*t = Instant{NotNull: value != nil}
 	switch at := value.(type) {
@@ -76,7 +80,8 @@ func (t *Instant) Scan(value any) error {
 	return nil
 }
 
-// CaseRow is a row of the table cases.
+// CaseRow is a scan destination for a row of the SQL table "cases", which holds the fields needed to find and lock each
+// case. See [store.Row] for their meaning.
 type CaseRow struct {
 	CaseID  ID      `db:"case_id"`
 	Seq     int64   `db:"seq"`
@@ -88,8 +93,8 @@ type CaseRow struct {
 	Number  int64   `db:"number"`
 }
 
-// Row returns the case as package store describes it. If an id or a time is invalid, it returns a *store.CorruptError
-// that names the table, not the column.
+// Row converts the scanned SQL row to a [store.Row] of the given district. It returns a *store.CorruptError if the row
+// holds an invalid id or time.
 func (r *CaseRow) Row(district string) (store.Row, error) {
 	row := store.Row{
 		District: district,
@@ -108,7 +113,8 @@ func (r *CaseRow) Row(district string) (store.Row, error) {
 	return row, nil
 }
 
-// JournalRow is a row of the table journal.
+// JournalRow is a scan destination for a row of the SQL table "journal", which holds one encoded journal entry per row.
+// See [store.Record] for the meaning of the fields.
 type JournalRow struct {
 	CaseID    ID     `db:"case_id"`
 	Seq       int64  `db:"seq"`
@@ -118,8 +124,8 @@ type JournalRow struct {
 	Bytes     []byte `db:"bytes"`
 }
 
-// Record returns the journal entry as package store describes it. If an id or the length of the hash is invalid, it
-// returns a *store.CorruptError that names the table, not the column.
+// Record converts the scanned SQL row to a [store.Record], the stored form of a journal entry. It returns a
+// *store.CorruptError if the case id or command id is invalid, or if the hash has the wrong length.
 func (r *JournalRow) Record(district string) (store.Record, error) {
 	rec := store.Record{
 		Case:     r.CaseID.UUID,
@@ -136,8 +142,9 @@ func (r *JournalRow) Record(district string) (store.Record, error) {
 	return rec, nil
 }
 
-// loadedRow is a row of sqlLoad. It is either a row of the table cases or, with IsEntry, one of the table journal. The
-// two tables share the columns case_id and seq.
+// loadedRow is one result row of sqlLoad, a UNION query that reads cases together with their journals. The row is a
+// journal entry if IsEntry is true, and otherwise a row of the table "cases". A journal entry uses only the fields
+// CaseID and Seq of the embedded CaseRow.
 type loadedRow struct {
 	IsEntry bool `db:"is_entry"`
 	CaseRow
@@ -147,15 +154,17 @@ type loadedRow struct {
 	Bytes     []byte `db:"bytes"`
 }
 
-// addTo adds the row to the case that it belongs to. The case's own row must come first, and then its entries in order.
+// addTo adds one scanned SQL row to a case that is being loaded. Call it first with the case's row from the table
+// "cases", and then with each journal entry in order. The first invalid or missing row is reported in loaded.Damage,
+// and no further entries are added.
 func (r *loadedRow) addTo(loaded *store.Loaded, district string) {
 	if !r.IsEntry {
 		loaded.Row, loaded.Damage = r.Row(district)
 		return
 	}
 
-	// One statement has read both tables, so a case that has entries without a row has lost it. Here and below, only
-	// the first damage of a case is kept.
+	// An entry without a case row means that the row is lost. A concurrent write cannot be the cause, because a single
+	// statement has read both tables.
 	if loaded.Case == uuid.Nil && loaded.Damage == nil {
 		why := i18n.T("the case has a journal, but its row in the table of cases is missing")
 		loaded.Damage = &store.CorruptError{District: district, Case: r.CaseID.UUID, Why: why}
@@ -168,13 +177,14 @@ func (r *loadedRow) addTo(loaded *store.Loaded, district string) {
 	if err != nil {
 		loaded.Damage = cmp.Or(loaded.Damage, err)
 	}
-	// The journal ends before the first damage, so that it has no gap; see [store.Loaded].
+	// Add no entries after the first damaged row, so that the loaded journal has no gap.
 	if loaded.Damage == nil {
 		loaded.Journal = append(loaded.Journal, record)
 	}
 }
 
-// headRow is the head of a district.
+// headRow is a scan destination for a district's status: where its logs end, and whether any background work is
+// pending. See [store.District] for the meaning of the values.
 type headRow struct {
 	Name          string  `db:"name"`
 	LogSize       int64   `db:"log_size"`
@@ -190,15 +200,17 @@ type headRow struct {
 	HasDeferred   bool    `db:"has_deferred"`
 }
 
-// district returns the head as package store describes it. An invalid last_at is a *store.CorruptError, because it is
-// in the district's own row. The other instants come from single cases, and fail nothing; see pastIfInvalid.
+// district converts the scanned SQL row to a [store.District]. It returns a *store.CorruptError if last_at, the time of
+// the district's latest write, is invalid. The other times come from individual cases. They may be invalid, because one
+// damaged case must not make the whole district unreadable.
 func (r *headRow) district() (store.District, error) {
 	if r.LastAt.Invalid {
 		return store.District{}, &store.CorruptError{District: r.Name, Why: InvalidColumn("district.last_at")}
 	}
 
-	// The statement gives edition 0 and no again_at for a district without summaries. A real edition 0 must differ from
-	// that, or HasOutdated would find nothing to renew.
+	// Each case has a summary row for lists and reports. Edition is the lowest version number among those summaries,
+	// and 0 tells the engine that there are none. If a summary really has version 0, report -1 instead, so that the
+	// engine still recomputes it. AgainAt is NULL only if there is no summary.
 	edition := r.Edition
 	if hasSummary := r.AgainAt.NotNull; hasSummary && edition == 0 {
 		edition = -1
@@ -222,8 +234,11 @@ func (r *headRow) district() (store.District, error) {
 	}, nil
 }
 
-// pastIfInvalid returns an instant of a head, or one that is long past if the value is damaged. It comes from the row
-// of a single case, whose damage must not make the whole district unreadable, nor hide the work of the other cases.
+// pastIfInvalid returns the scanned time, or the Unix epoch if the stored value is invalid.
+//
+// It is used for the time of a district's next background work, such as firing timers. That time comes from the case
+// that needs work first. If that case's row is damaged, a time in the past ensures that the work of the other cases
+// still runs.
 func pastIfInvalid(at Instant) time.Time {
 	if at.Invalid {
 		return time.Unix(0, 0).UTC()
@@ -231,7 +246,8 @@ func pastIfInvalid(at Instant) time.Time {
 	return at.Time
 }
 
-// configLogRow is a row of the table register.
+// configLogRow is a scan destination for one change to a district's configuration. The configuration log is stored in
+// the SQL table "register".
 type configLogRow struct {
 	Position int64   `db:"position"`
 	At       Instant `db:"at"`
@@ -240,6 +256,8 @@ type configLogRow struct {
 	Bytes    []byte  `db:"bytes"`
 }
 
+// record converts the scanned SQL row to a [store.ConfigLogRecord]. It returns a *store.CorruptError if the time is
+// invalid or the hash has the wrong length.
 func (r *configLogRow) record(district string) (store.ConfigLogRecord, error) {
 	rec := store.ConfigLogRecord{Position: r.Position, At: r.At.Time, Kind: r.Kind, Bytes: r.Bytes}
 	copy(rec.Hash[:], r.Hash)
@@ -250,7 +268,8 @@ func (r *configLogRow) record(district string) (store.ConfigLogRecord, error) {
 	return rec, nil
 }
 
-// definitionRow is a row of the table definition.
+// definitionRow is a scan destination for a row of the SQL table "definition", which holds the source files of
+// published procedures.
 type definitionRow struct {
 	Procedure string `db:"procedure"`
 	Version   string `db:"version"`
@@ -269,7 +288,8 @@ func (r *definitionRow) definition() store.Definition {
 	}
 }
 
-// HexBytes decodes a digest that package store has checked. It never returns nil, which is NULL.
+// HexBytes decodes a hex-encoded hash for use as a SQL parameter. It ignores errors, so the caller must have validated
+// s. It never returns nil, because nil would be stored as NULL.
 func HexBytes(s string) []byte {
 	b, _ := hex.DecodeString(s)
 	return append([]byte{}, b...)

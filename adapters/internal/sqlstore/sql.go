@@ -1,6 +1,6 @@
 package sqlstore
 
-// The columns that [CaseRow], [JournalRow] and summaryRow scan.
+// Column lists for the SELECT statements whose rows are scanned into [CaseRow], [JournalRow] and summaryRow.
 const (
 	CaseColumns    = `case_id, seq, at, outcome, follows, wake_at, series, number`
 	JournalColumns = `case_id, seq, position, command_id, hash, bytes`
@@ -9,16 +9,15 @@ const (
 		received_at, figures, counts_in, counted_at, outline`
 )
 
-// AmongCases is the condition that a row belongs to one of the cases in the second parameter.
+// AmongCases is a SQL condition that selects the rows whose case_id is in the array parameter $2.
 const AmongCases = `case_id = any ($2::uuid[])`
 
-// AmongDistricts is the condition that a row belongs to one of the districts in the first parameter.
+// AmongDistricts is a SQL condition that selects the rows whose district_id is in the array parameter $1.
 const AmongDistricts = `district_id = any ($1::bigint[])`
 
-// The statements that both stores send. They are written for PostgreSQL; the SQLite store drops
-// the schema name, writes ?1 for $1, and has its own forms of [AmongCases] and [AmongDistricts].
-// The first parameter is the district wherever there is one.
-// The tests of each store check that every statement uses an index.
+// SQL statements that both stores use, in PostgreSQL syntax. The SQLite store rewrites them: it drops the schema name,
+// replaces $1 with ?1, and substitutes its own forms of [AmongCases] and [AmongDistricts]. If a statement is about one
+// district, $1 is the district's id. Each store's tests check that every statement uses an index.
 const (
 	SQLClock  = `select now from motcua.clock where one = 1`
 	sqlSecret = `select secret from motcua.district where district_id = $1`
@@ -40,8 +39,8 @@ const (
 	sqlLog     = `select ` + JournalColumns + ` from motcua.journal where district_id = $1 and position > $2 order by position limit $3`
 	SQLCommand = `select ` + JournalColumns + ` from motcua.journal where district_id = $1 and command_id = $2`
 
-	// One statement reads both tables, so that a row and its journal are of one moment. It is a union and not a join,
-	// which would repeat the row for each entry.
+	// sqlLoad reads cases and their journals in one statement, so that both come from the same snapshot. It uses a
+	// union, because a join would repeat the case's row for each entry.
 	sqlLoad = `select false as is_entry, ` + CaseColumns + `, 0 as position, null as command_id, null as hash, null as bytes
 		from motcua.cases where district_id = $1 and ` + AmongCases + `
 		union all
@@ -68,7 +67,8 @@ const (
 
 	sqlDefinitions = `select procedure, version, rules_hash, texts_hash, source from motcua.definition where number > $1 order by number`
 
-	// SQLSummaries is sorted by opening. [Reader.Summaries] rewrites it for the other orders.
+	// SQLSummaries selects a page of case summaries, sorted by opening time. [Reader.Summaries] rewrites it for the
+	// other sort orders.
 	SQLSummaries = `select ` + SummaryColumns + `
 		from motcua.summary where district_id = $1 and (opened_at, case_id) > ($2, $3)
 		and ($5 = '' or officer = $5) and ($6 = 0 or (outcome <> '') = ($6 = 2)) and ($7 = '' or unit = $7) and ($8 = '' or procedure = $8)
@@ -83,17 +83,19 @@ const (
 		from motcua.total where ` + AmongDistricts + ` and month >= $2 and month <= $3`
 	sqlRevisions = `select district_id, month, number from motcua.revision where ` + AmongDistricts + ` and month >= $2 and month <= $3`
 
-	// The statements of [Reader.CheckDistrict] read all rows of a district.
+	// The remaining statements are the integrity checks of [Reader.CheckDistrict], and may read all of a district's
+	// rows. Each sqlWrong statement returns a row only if it finds damage.
 	sqlWrongSweep = `select case_id, seq from motcua.cases where district_id = $1
 		and (sweep_at < at or wake_at is not null and (sweep_at is null or sweep_at > wake_at and sweep_at > at)) limit 1`
 	sqlWrongSummary = `select case_id, seq from motcua.summary s where district_id = $1
 		and not exists (select 1 from motcua.cases c where c.district_id = $1 and c.case_id = s.case_id limit 1) limit 1`
 	sqlWrongEpoch = `select 0 as seq from motcua.district where district_id = $1
 		and epoch_at is distinct from (select max(at) from motcua.register where district_id = $1 and kind = 'epoch')`
-	// An item is found by the id of its district, but attributed by the name beside it, so the two must agree.
+	// An item's district_id and district name must agree, because queries select by the id but return the name.
 	sqlWrongItem = `select 0 as seq from motcua.item where district_id = $1
 		and district <> (select name from motcua.district where district_id = $1) limit 1`
-	// g is the index in store.StoredGroupings.
+	// sqlWrongTally checks the precomputed case counts in the table "tally", by subtracting one for each case summary.
+	// Cases are counted in three ways, and the column g selects one of them from store.StoredGroupings.
 	sqlWrongTally = `select 0 as seq from (
 			select grouping_id, procedure, month, unit, outcome, found, cases, settled, late from motcua.tally where district_id = $1
 			union all
@@ -110,8 +112,9 @@ const (
 		select counts_in, procedure, '', '', 0, 0, 0, 0, 0, figures, true from motcua.summary where district_id = $1 and figures <> ''`
 )
 
-// Lookups are the frequent statements that read by a key, so that one plan suits all their parameters.
-// Those with [AmongCases] are not: a plan made for an average district may read all of a large one.
+// Lookups lists the frequent statements that the PostgreSQL store may prepare once and reuse. They read by key, so one
+// query plan suits all parameter values. Statements that take a list of case ids are not included: a plan made for an
+// average district could scan all the rows of a large one.
 var Lookups = []string{
 	sqlSecret, sqlConfigLogPage, sqlCaseByNumber, sqlJournal,
 	sqlLog, SQLCommand, sqlItem, sqlCursor,

@@ -11,10 +11,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// never stands for the zero time in the columns due_at and again_at, where it must sort last.
+// never is stored in place of the zero time in the summary columns due_at and again_at, so that rows without such a
+// time sort last.
 var never = time.Date(9999, time.December, 31, 23, 59, 59, 999_999_000, time.UTC)
 
-// OrNever returns the value of t for the columns due_at and again_at.
+// OrNever returns t, or the end of the year 9999 if t is zero. Stores use it to write the due date and refresh time of
+// a case summary, so that rows without such a time sort last.
 func OrNever(t time.Time) time.Time {
 	if t.IsZero() {
 		return never
@@ -22,7 +24,8 @@ func OrNever(t time.Time) time.Time {
 	return t
 }
 
-// orZero is the inverse of OrNever.
+// orZero returns the scanned time, or the zero time if the column holds the far-future date that stands for "no time".
+// [OrNever] makes the opposite conversion for writing.
 func (t *Instant) orZero() time.Time {
 	if t.Before(never) {
 		return t.Time
@@ -30,7 +33,8 @@ func (t *Instant) orZero() time.Time {
 	return time.Time{}
 }
 
-// summaryRow is a row of the table summary.
+// summaryRow is a scan destination for a row of the SQL table "summary", which holds the facts about each case that
+// lists and reports need. See [store.Summary] for the meaning of the fields.
 type summaryRow struct {
 	CaseID     ID      `db:"case_id"`
 	Seq        int64   `db:"seq"`
@@ -58,7 +62,8 @@ type summaryRow struct {
 	WorklistRow string  `db:"outline"`
 }
 
-// Summaries implements [store.Summaries].
+// Summaries implements [store.Summaries]. It returns one page of the case summaries (the per-case rows for lists and
+// reports) that match query.
 func (r *Reader) Summaries(ctx context.Context, query store.SummaryQuery) ([]store.Summary, error) {
 	if err := store.CheckLimit(query.Limit); err != nil {
 		return nil, err
@@ -81,8 +86,8 @@ func (r *Reader) Summaries(ctx context.Context, query store.SummaryQuery) ([]sto
 	return summaries, nil
 }
 
-// summariesArgs returns the parameters of [SQLSummaries] for a query. For a search they are followed by those that
-// only [Dialect.SearchSummaries] takes.
+// summariesArgs converts a case list query into the positional parameters of [SQLSummaries]. If the query has search
+// terms, it appends the extra parameters that [Dialect.SearchSummaries] needs.
 func (r *Reader) summariesArgs(query *store.SummaryQuery) []any {
 	ranges := [...]store.TimeRange{
 		store.ByOpening: withUpperBound(query.Opened),
@@ -90,10 +95,10 @@ func (r *Reader) summariesArgs(query *store.SummaryQuery) []any {
 		store.ByChange:  withUpperBound(query.Changed),
 	}
 
-	// The first page begins at one end of the range of the column that it is sorted by.
+	// Choose the key after which the page starts. The first page starts at one end of the sort column's range.
 	var after store.PageKey
 	switch {
-	case query.After != nil: // the previous page may end at a case without a due date, which is stored as never
+	case query.After != nil: // a missing due date is stored as a far-future time, so convert it likewise
 		after = store.PageKey{At: OrNever(query.After.At), Case: query.After.Case}
 	case query.Descending:
 		after.At = ranges[query.Order].Until
@@ -101,7 +106,7 @@ func (r *Reader) summariesArgs(query *store.SummaryQuery) []any {
 		after.At = ranges[query.Order].From
 	}
 
-	var late any // NULL selects all
+	var late any // NULL disables the filter
 	if !query.Late.IsZero() {
 		late = r.db.Instant(query.Late)
 	}
@@ -128,8 +133,12 @@ func (r *Reader) summariesArgs(query *store.SummaryQuery) []any {
 	return append(args, fmt.Sprintf("%04d", end.Count), end.Series)
 }
 
-// withUpperBound gives an open range the end that a statement needs. A missing time is stored as [never], and only
-// the zero range may contain it; see [store.TimeRange.Contains].
+// withUpperBound gives an open-ended time range an upper bound, because the SQL that filters case summaries always
+// needs one.
+//
+// The database stores a missing time, such as the due date of an ended case, as a date in the year 9999. The zero range
+// means "no filter", so its bound lies just after that date. Any other range must exclude missing times, so it stops
+// just short of that date.
 func withUpperBound(r store.TimeRange) store.TimeRange {
 	switch {
 	case r == store.TimeRange{}:
@@ -140,12 +149,12 @@ func withUpperBound(r store.TimeRange) store.TimeRange {
 	return r
 }
 
-// summary returns the row as a store.Summary. It returns a *store.CorruptError if due_at, late_at, settled_at or
-// counted_at is invalid, and does not check the other columns.
+// summary converts the scanned SQL row to a [store.Summary]. It returns a *store.CorruptError if DueAt, LateAt,
+// ResolvedAt or CountedAt is invalid. An invalid time in any other column becomes the zero time.
 func (r *summaryRow) summary(district string) (store.Summary, error) {
-	// A case may lack these four times, so an invalid one would pass for "none", even in an audit, while the database
-	// still sorts and filters by it. So would a due date beyond the value never, which hides the case from lists.
-	// An invalid time in another column becomes the zero time without an error.
+	// A valid summary may lack any of these four times, so converting an invalid value to the zero time would hide the
+	// damage from an audit. The database would still sort and filter by the bad value. A due date is also invalid if it
+	// is later than the placeholder for "no time", because lists would then miss the case.
 	hasInvalidDue := r.DueAt.Invalid || r.DueAt.After(never)
 	if hasInvalidDue || r.LateAt.Invalid || r.ResolvedAt.Invalid || r.CountedAt.Invalid {
 		why := InvalidColumn("summary")
@@ -179,17 +188,18 @@ func (r *summaryRow) summary(district string) (store.Summary, error) {
 	}, nil
 }
 
-// OnlyOpen reports whether only open cases can match a query. Such a query should not read ended cases,
-// of which there are far more.
+// OnlyOpen reports whether the filters in query can match only open cases. A store can then avoid reading the ended
+// cases, which are far more numerous.
 func OnlyOpen(query *store.SummaryQuery) bool {
-	// The summary of an ended case has neither a holder nor a due date.
+	// An ended case has neither an assignee nor a due date.
 	asksForAssignee := query.Unit != "" || query.Officer != ""
 	asksForDueDate := !query.Late.IsZero() || query.Due != (store.TimeRange{})
 	return query.Status == store.Open || asksForAssignee || asksForDueDate
 }
 
-// summariesStatement returns the statement for a query. Statements are written for the ascending order
-// of openings, and the order of the query is substituted here.
+// summariesStatement returns the SQL for a case list query. The SQL stores provide only statements that sort by
+// ascending opening time. summariesStatement rewrites the ORDER BY clause and the pagination condition to get the
+// requested order.
 func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
 	columns := [...]string{store.ByOpening: "opened_at", store.ByDue: "due_at", store.ByChange: "changed_at"}
 	column := columns[query.Order]
@@ -201,8 +211,9 @@ func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
 		direction = " desc"
 	}
 
-	// A search pages and sorts by the alias o. SQLite's statement also joins the summaries with themselves as s, and
-	// filters on s. There the bounds on the sort column move to o, so that an index of that order can use them.
+	// The search statement calls the summary table "o". SQLite's version joins it to a second alias, "s", and applies
+	// the filters there. Move the filter on the sort column from "s" to "o", so that one index serves both the filter
+	// and the order.
 	if query.Search != (store.SearchTerms{}) {
 		return strings.NewReplacer(
 			"(o.opened_at, o.case_id) >", "(o."+column+", o.case_id) "+comparison,
@@ -213,9 +224,9 @@ func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
 	}
 
 	orderBy := column + direction + ", case_id" + direction
-	// Ended cases have no due date, so their order by due date is that of their ids. The index by due date lacks them,
-	// but the primary key gives that order without sorting. This does not help if the query reads another index: the
-	// one by procedure, or one of open cases, as a query for ended cases does if it also names a holder or a due date.
+	// Ended cases have no due date, so sorting them by due date is the same as sorting by id. Sort by id, because the
+	// primary key gives that order directly, and the due date index omits ended cases. This does not help if the query
+	// filters by procedure, or by something that only open cases have, because it then uses another index.
 	if query.Order == store.ByDue && query.Status == store.Ended && query.Procedure == "" && !OnlyOpen(query) {
 		orderBy = "case_id" + direction
 	}
@@ -230,7 +241,11 @@ func (r *Reader) summariesStatement(query *store.SummaryQuery) string {
 	return strings.NewReplacer(replacements...).Replace(r.db.Summaries(query))
 }
 
-// AwaitingAnswer implements [store.Summaries].
+// AwaitingAnswer implements [store.Summaries]. It finds the cases in which somebody has yet to respond to a detected
+// problem, such as a delay. The result maps each case's id to the officers and units that must respond, in the format
+// of store.Summary.AwaitsAnswerFrom.
+//
+// An ended case is left out if it has not changed since the given time.
 func (r *Reader) AwaitingAnswer(ctx context.Context, district string, since time.Time) (map[uuid.UUID]string, error) {
 	var rows []struct {
 		CaseID ID     `db:"case_id"`
@@ -248,14 +263,19 @@ func (r *Reader) AwaitingAnswer(ctx context.Context, district string, since time
 	return awaiting, nil
 }
 
-// Outdated implements [store.Summaries].
+// Outdated implements [store.Summaries]. It returns the ids of the cases whose summaries (the per-case rows for lists
+// and reports) must be recomputed, up to the given limit.
+//
+// The edition parameter is the current version of the code and calendar from which summaries are computed. A summary is
+// outdated if it has an older edition, or if its RefreshAt time has come.
 func (r *Reader) Outdated(
 	ctx context.Context, district string, edition int64, now time.Time, limit int,
 ) ([]uuid.UUID, error) {
 	return r.caseIDs(ctx, district, sqlOutdated, edition, r.db.Instant(now), limit)
 }
 
-// Count implements [store.Summaries].
+// Count implements [store.Summaries]. It counts the cases of each district, grouped by outcome and by the fields that
+// the [store.Grouping] selects. It also counts the cases in each group that are late at the given time.
 func (r *Reader) Count(
 	ctx context.Context, districts []string, now time.Time, by store.Grouping,
 ) (map[string][]store.Count, error) {

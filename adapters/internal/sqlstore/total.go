@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Totals implements [store.Summaries].
+// Totals implements [store.Summaries]. It returns the precomputed sums of case statistics for the given range of
+// reporting periods, keyed by district. Every requested district has a key, even if it has no statistics.
 func (r *Reader) Totals(
 	ctx context.Context, districts []string, months store.MonthRange,
 ) (map[string]store.Totals, error) {
@@ -33,7 +34,8 @@ func (r *Reader) Totals(
 	return all, nil
 }
 
-// Revisions implements [store.Summaries].
+// Revisions implements [store.Summaries]. It returns a change counter for each district and reporting period that has
+// had statistics. Callers use the counters to tell whether a cached result of [Reader.Totals] is still current.
 func (r *Reader) Revisions(ctx context.Context, districts []string, months store.MonthRange) ([]store.Revision, error) {
 	ids, nameByID := r.districtIDs(districts)
 	var rows []struct {
@@ -52,7 +54,8 @@ func (r *Reader) Revisions(ctx context.Context, districts []string, months store
 	return revisions, nil
 }
 
-// districtIDs returns the ids of districts as one parameter, and the way back to their names.
+// districtIDs converts district names to a single SQL parameter that lists their ids. It also returns a map for
+// converting the ids in the query's result back to names.
 func (r *Reader) districtIDs(districts []string) (ids any, nameByID map[int64]string) {
 	nameByID = map[int64]string{}
 	for _, name := range districts {
@@ -61,8 +64,11 @@ func (r *Reader) districtIDs(districts []string) (ids any, nameByID map[int64]st
 	return r.db.IDs(slices.Collect(maps.Keys(nameByID))), nameByID
 }
 
-// checkTotals returns a *store.CorruptError unless a district's totals are the sums of its summaries' figures, and the
-// month of each nonzero total has a revision. Overviews find the months to read through [Reader.Revisions].
+// checkTotals verifies the precomputed totals that a district's reports use, and returns a *store.CorruptError if they
+// are wrong. Each total must equal the sum of the statistics (Figures) of the individual cases.
+//
+// The table "revision" has a change counter for each reporting period. Reports use that table to find out which periods
+// have totals, so a non-zero total without a counter is damage too.
 func (r *Reader) checkTotals(ctx context.Context, district string) error {
 	var rows []struct {
 		store.TotalKey
@@ -78,20 +84,20 @@ func (r *Reader) checkTotals(ctx context.Context, district string) error {
 	surplus := store.Totals{}
 	for i := range rows {
 		row := &rows[i]
-		// A total whose amounts are all zero adds nothing to an overview, so it needs no revision.
+		// A total of zero adds nothing to a report, so it needs no revision row.
 		if !row.HasRevision && row.Amounts != (store.Amounts{}) {
 			return damage
 		}
 
-		// A row has either the amounts of a total or the figures of a summary.
+		// Each row is either a stored total, which is added, or a case's statistics, which are subtracted.
 		surplus.Add(row.TotalKey, 1, row.Amounts)
 		summary := store.Summary{CountsIn: row.Month, Procedure: row.Procedure, Figures: row.Figures}
 		if err := surplus.AddSummary(-1, &summary); err != nil {
-			return damage // the stored figures are malformed, which is damage and not the caller's ErrInvalid
+			return damage // malformed stored figures are corruption, so do not return ErrInvalid
 		}
 	}
 
-	// Add deletes a total that comes to zero, so any that remains differs from the sum of its summaries.
+	// store.Totals drops a key whose sum is zero, so any remaining key is a mismatch.
 	if len(surplus) > 0 {
 		return damage
 	}

@@ -2,12 +2,16 @@ package web
 
 import "net/http"
 
-// ReceiptCookie is the suffix, for [CookieName], of the cookie in which the public pages keep a receipt.
+// ReceiptCookie is the suffix to pass to [CookieName] for the cookie in which the public pages remember an applicant's
+// receipt.
 const ReceiptCookie = "-receipt"
 
-// CookieName returns the name of one of the server's cookies. The suffix "" names an officer's session. Over HTTPS the
-// __Host- prefix makes browsers accept the cookie from this host only. They allow that prefix only for a cookie of the
-// whole host, which the other programs there would be sent too.
+// CookieName returns the full name of one of the server's cookies. The suffix selects the cookie, and is "" for an
+// officer's session.
+//
+// Over HTTPS the name starts with "__Host-", so that browsers accept the cookie only from this host. Such a cookie must
+// apply to every path, however. A server that runs under a path prefix therefore uses "__Secure-" instead, to keep its
+// cookies from other applications on the host.
 func CookieName(r *http.Request, suffix string) string {
 	request := RequestOf(r.Context())
 	switch {
@@ -19,8 +23,8 @@ func CookieName(r *http.Request, suffix string) string {
 	return "__Host-motcua" + suffix
 }
 
-// NewCookie returns a cookie that ends with the browser's session, that scripts cannot read, and that accompanies
-// cross-site requests only when the user follows a link.
+// NewCookie returns an HttpOnly, SameSite=Lax cookie that expires when the browser session ends. The cookie is marked
+// Secure if the browser sent r over HTTPS.
 func NewCookie(r *http.Request, name, value string) *http.Cookie {
 	return &http.Cookie{
 		Name:     name,

@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// ServeDownload sends a file that a browser only saves, so that it cannot run as a page of this site.
+// ServeDownload sends content as a download with the given file name. Its headers make the browser save the file
+// instead of displaying it, so that an untrusted file cannot run scripts on this site.
 func ServeDownload(w http.ResponseWriter, r *http.Request, name, mediaType string, content io.ReadSeeker) {
 	header := w.Header()
 	header.Set("Content-Type", mediaType)
@@ -16,15 +17,16 @@ func ServeDownload(w http.ResponseWriter, r *http.Request, name, mediaType strin
 	ServeFile(w, r, content)
 }
 
-// ServeFile sends a file, or the ranges of it that a request asks for, under the headers that the caller has set. It
-// gives up if the receiver does not keep pace.
+// ServeFile sends content in response to r, with support for range requests. The caller must set headers such as
+// Content-Type. The usual request timeout does not apply. Instead, the transfer is aborted if the client reads too
+// slowly, or after 15 minutes.
 func ServeFile(w http.ResponseWriter, r *http.Request, content io.ReadSeeker) {
-	LiftTimeLimit(r.Context()) // a download may take longer than the limit of a query
+	LiftTimeLimit(r.Context())
 	http.ServeContent(&pacedResponse{ResponseWriter: w, pace: pace{began: time.Now()}}, r, "", time.Time{}, content)
 }
 
-// pacedResponse is a response whose deadline moves on as it is sent. What waits in the buffers of the network counts as
-// sent.
+// pacedResponse is a ResponseWriter for downloads that cuts off slow clients. Each write extends the connection's write
+// deadline in proportion to the bytes sent. Bytes that are still in network buffers count as sent.
 type pacedResponse struct {
 	http.ResponseWriter
 	pace

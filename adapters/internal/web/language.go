@@ -7,15 +7,17 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// WithQuery returns the address of a request with another query. An escaped slash stays escaped.
+// WithQuery returns a link to the path of r, with the query string replaced by q. It preserves escapes in the path,
+// such as %2F.
 func WithQuery(r *http.Request, q url.Values) string {
 	return (&url.URL{Path: r.URL.Path, RawPath: r.URL.RawPath, RawQuery: q.Encode()}).String()
 }
 
-// AboutAYear is the lifetime of a cookie that keeps a choice, in seconds.
+// AboutAYear is the MaxAge, in seconds, for cookies that remember a user's preference.
 const AboutAYear = 1 << 25
 
-// SetCookie sets a cookie that scripts cannot read. maxAge is as in [http.Cookie].
+// SetCookie adds an HttpOnly, SameSite=Lax cookie to the response. maxAge is the cookie's lifetime in seconds. If
+// maxAge is 0, the cookie lasts for the browser session, and if it is negative, the cookie is deleted.
 func SetCookie(w http.ResponseWriter, name, value, path string, maxAge int) {
 	http.SetCookie(w, &http.Cookie{
 		Name:     name,
@@ -27,8 +29,9 @@ func SetCookie(w http.ResponseWriter, name, value, path string, maxAge int) {
 	})
 }
 
-// SwitchLanguage handles ?lang= by storing the choice in a cookie and redirecting to the
-// same page. It reports whether it has responded.
+// SwitchLanguage handles a request that selects a language with a query such as ?lang=en. It stores the choice in a
+// cookie, redirects to the same page without that parameter, and returns true. If r has no such parameter, it writes
+// nothing and returns false.
 func SwitchLanguage(w http.ResponseWriter, r *http.Request) bool {
 	query := r.URL.Query()
 	if !query.Has("lang") {
@@ -42,14 +45,15 @@ func SwitchLanguage(w http.ResponseWriter, r *http.Request) bool {
 	return true
 }
 
-// LanguageLink leads to the current page in another language.
+// LanguageLink is a link that switches the current page to another language.
 type LanguageLink struct {
-	Lang i18n.Lang // the other language
-	Name string    // what it calls itself
-	URL  string    // the current page, with the choice
+	Lang i18n.Lang // the language to switch to
+	Name string    // the language's own name for itself, such as "Tiếng Việt"
+	URL  string    // the current page's URL with a lang parameter
 }
 
-// OtherLanguages returns a link for each language but the current one.
+// OtherLanguages returns the links for a page's language switcher. There is one link for each supported language,
+// except the language in which r is being served.
 func OtherLanguages(r *http.Request) []LanguageLink {
 	current := PageLanguage(r)
 	q := r.URL.Query()
@@ -64,7 +68,8 @@ func OtherLanguages(r *http.Request) []LanguageLink {
 	return links
 }
 
-// LanguageName returns what a language calls itself, or its code if its catalogue does not say.
+// LanguageName returns the name of language l in that language, such as "Tiếng Việt" for Vietnamese. If the name has
+// not been translated, it returns the language code.
 func LanguageName(l i18n.Lang) string {
 	name := i18n.T("name_of_this_language::English").In(l)
 	if l != i18n.EN && name == "English" {

@@ -8,37 +8,39 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Request is what the outermost middleware knows of a request.
+// Request holds the per-request data that the outermost middleware stores in the context. Handlers retrieve it with
+// [RequestOf].
 type Request struct {
-	// ID names the request in the log and in its response.
+	// ID identifies the request in log records and in the response.
 	ID string
-	// Base is the path under which browsers see the server, such as "/motcua", or "". Handlers and
-	// templates write paths without it.
+	// Base is the path prefix under which browsers reach the server, such as "/motcua", or "". Handlers and templates
+	// write paths without this prefix.
 	Base string
 	// IsSecure reports whether the browser used HTTPS, directly or through a proxy.
 	IsSecure bool
-	// Language is the server's, for a request that asks for none.
+	// Language is the server's default language, for requests that state no preference.
 	Language i18n.Lang
 }
 
 type requestKey struct{}
 
-// WithRequest returns a context for [RequestOf].
+// WithRequest returns a copy of ctx that carries r. Use [RequestOf] to retrieve r.
 func WithRequest(ctx context.Context, r Request) context.Context {
 	return context.WithValue(ctx, requestKey{}, r)
 }
 
-// RequestOf returns the request of a context, or the zero Request.
+// RequestOf returns the Request that [WithRequest] stored in ctx, or the zero Request if ctx has no such value.
 func RequestOf(ctx context.Context) Request {
 	r, _ := ctx.Value(requestKey{}).(Request)
 	return r
 }
 
-// rootLink matches an attribute whose value is a path from the root, up to its slash. Text that
-// people wrote cannot match, because templates escape its quotes.
+// rootLink matches the start of an HTML attribute that holds an absolute path, such as href="/cases". [Request.Rebase]
+// inserts the base path between the two groups. User input cannot match, because templates escape its quotes.
 var rootLink = regexp.MustCompile(`(\s(?:href|src|action|formaction|data-check|data-address)=")(/[^/])`)
 
-// Rebase returns a page whose links lead to paths under Base.
+// Rebase prefixes r.Base to the absolute paths in the links of an HTML page, for a server that runs under a path
+// prefix. For example, href="/cases" becomes href="/motcua/cases". If r.Base is "", the page is returned unchanged.
 func (r Request) Rebase(page []byte) []byte {
 	if r.Base == "" {
 		return page
@@ -46,8 +48,8 @@ func (r Request) Rebase(page []byte) []byte {
 	return rootLink.ReplaceAll(page, []byte("${1}"+r.Base+"${2}"))
 }
 
-// Logger returns a logger that adds request_id to the records of a request. With nil, it logs
-// nothing.
+// Logger wraps log so that each record that is logged with a request's context gets a request_id attribute. If log is
+// nil, the returned logger discards everything.
 func Logger(log *slog.Logger) *slog.Logger {
 	if log == nil {
 		return slog.New(slog.DiscardHandler)
@@ -73,8 +75,10 @@ func (h requestHandler) WithGroup(name string) slog.Handler {
 	return requestHandler{h.Handler.WithGroup(name)}
 }
 
-// SignedInParameter marks the first request for "/" after a sign-in. The web UI redirects it to the user's home page.
+// SignedInParameter is the query parameter that marks the redirect to "/" after a sign-in. When the web UI sees it, it
+// sends the user on to their home page.
 const SignedInParameter = "signed-in"
 
-// UnattendedHeader marks a request that a page sends by itself, which does not keep a session alive.
+// UnattendedHeader is the HTTP header that marks a request made without user action, such as a page's automatic
+// refresh. Such requests do not extend the user's session.
 const UnattendedHeader = "Motcua-Unattended"

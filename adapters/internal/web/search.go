@@ -11,12 +11,17 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Searchable holds the texts by which an item of a list is found.
+// Searchable holds the fields of a list item that [Search] compares with the query. For a procedure, they are its
+// title, its official code such as "1.000894", and its sector of administration.
 type Searchable struct{ Title, Code, Sector string }
 
-// Search returns the items that match a query, the best first. It ignores case and accents, because many people type
-// Vietnamese without them. An item matches if it has the query as a phrase, or all its words in any order. If none
-// does, Search returns those that have most of the words, and sets isPartial. An empty query returns items itself.
+// Search returns the items that match a user's search query, best match first. The textsOf function gives each item's
+// searchable fields. Search ignores case and accents, because many people type Vietnamese without accents. An empty
+// query returns all items.
+//
+// An item matches if its title contains the query as a phrase, or if its fields contain all the query's words in any
+// order. If no item matches, Search returns the items that contain more than half of the words, and sets isPartial if
+// it finds any.
 func Search[T any](items []T, query string, textsOf func(T) Searchable) (found []T, isPartial bool) {
 	words := foldedWords(query)
 	if len(words) == 0 {
@@ -47,7 +52,8 @@ func Search[T any](items []T, query string, textsOf func(T) Searchable) (found [
 		matches = partial
 	}
 
-	// A longer title is usually a special case of a shorter one.
+	// Among equal scores, put shorter titles first, because a longer title usually names a special case of a shorter
+	// title.
 	slices.SortStableFunc(matches, func(a, b match) int { return cmp.Or(b.score-a.score, a.length-b.length) })
 	for _, m := range matches {
 		found = append(found, m.item)
@@ -55,10 +61,15 @@ func Search[T any](items []T, query string, textsOf func(T) Searchable) (found [
 	return found, isPartial
 }
 
-// minCodePart is the length from which a part of a code counts. A shorter number occurs in too many codes.
+// minCodePart is the minimum length of a search word that can match part of an item's code, such as "0894" in
+// "1.000894". Shorter numbers would match too many codes.
 const minCodePart = 4
 
-// score returns how many of the words the texts have, or one more than all if the title has the phrase.
+// score rates how well an item matches a search query; a higher score is better. The caller passes the query in two
+// forms, both normalised by [foldedWords]: as one phrase without spaces, and as separate words.
+//
+// The item gets one point for each query word that is found in its title, sector or code. If the title contains the
+// whole phrase, starting at a word, the item gets the top score of len(words)+1 instead.
 func (s Searchable) score(phrase string, words []string) int {
 	title := foldedWords(s.Title)
 	for i := range title {
@@ -79,7 +90,8 @@ func (s Searchable) score(phrase string, words []string) int {
 	return count
 }
 
-// foldedWords returns the words of a text, folded. A code such as 1.000894 is one word.
+// foldedWords splits text into words and normalises them for searching, by removing case, accents and punctuation. For
+// example, "Khai tử, 1.000894" gives "khai", "tu" and "1000894".
 func foldedWords(text string) (words []string) {
 	separates := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;/", r) }
 	for word := range strings.FieldsFuncSeq(text, separates) {
@@ -90,8 +102,9 @@ func foldedWords(text string) (words []string) {
 	return words
 }
 
-// withoutFillers drops "xin" (ask for) and "giấy" (paper), unless nothing else is left. People ask for the paper that
-// they want, whereas a title names the act that leads to it.
+// withoutFillers removes "xin" and "giay", Vietnamese for "request" and "certificate", from the words of a search
+// query. People often type these words when they look for a procedure, even if its official title does not contain
+// them. If no other word would remain, the query is returned unchanged.
 func withoutFillers(words []string) []string {
 	rest := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return word == "xin" || word == "giay" })
 	if len(rest) == 0 {
@@ -100,17 +113,19 @@ func withoutFillers(words []string) []string {
 	return rest
 }
 
-// pageRows is how many procedures a list shows at a time.
+// pageRows is the number of items on each page returned by [PageOf].
 const pageRows = 50
 
-// Pages says which rows of a list are shown, and leads to the others.
+// Pages holds the data for the pagination controls of a list: the range of rows shown, the total number of rows, and
+// links to the neighbouring pages.
 type Pages struct {
-	First, Last, Total   int    // rows count from 1
-	PreviousURL, NextURL string // relative to the page, or "" if there are no such rows
+	First, Last, Total   int    // First and Last count from 1
+	PreviousURL, NextURL string // such as "?page=2", or "" if there is no such page
 }
 
-// PageOf returns the rows that the parameter "page" of an address asks for. A number out of range gives the nearest
-// page. The links keep the other parameters.
+// PageOf paginates items. It returns the items on the page selected by the "page" query parameter of address, and the
+// data for the pagination controls. Pages are numbered from 1, and a number out of range selects the nearest page. The
+// links to other pages keep the other query parameters.
 func PageOf[T any](items []T, address *url.URL) ([]T, Pages) {
 	params := address.Query()
 	number, _ := strconv.Atoi(params.Get("page")) // anything but a number means the first page

@@ -2,7 +2,7 @@ package web
 
 import _ "embed" // for Style
 
-// Style is the base of every page's style sheet: colours, type, controls, cards and the main bar.
+// Style is the CSS that all pages share. It defines the colours, typography, form controls, cards and navigation bar.
 //
 //go:embed style.css
 var Style string

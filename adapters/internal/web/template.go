@@ -13,15 +13,19 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Templates are HTML templates in every language. In a template, say takes an [i18n.Msg] and its arguments. So does
-// sayVI, for the prescribed forms, which are in Vietnamese on a page of any language. lang returns the page's language.
+// Templates is a set of HTML templates that can be rendered in any supported language. The templates can call these
+// functions:
+//
+//   - tr translates an [i18n.Msg] into the page's language, and formats it with any further arguments.
+//   - trVI is like tr, but always gives Vietnamese. It is for forms whose wording is prescribed by law.
+//   - lang returns the page's language.
 type Templates struct {
 	byLanguage func() map[i18n.Lang]func() *template.Template
 }
 
-// NewTemplates returns the templates in the HTML files of a folder, which may also call funcs. Each is named by its
-// path, and may lie in a direct subfolder. Those of a language are parsed on first use, which halves the start-up time
-// of a program that renders no page.
+// NewTemplates returns the templates in the .html files of a file system's root and immediate subdirectories. Each
+// template is named by its path, and may call the functions in funcs. The templates are parsed on first use in each
+// language, to keep start-up fast. An invalid template causes a panic at that point.
 func NewTemplates(files fs.FS, funcs template.FuncMap) Templates {
 	return Templates{sync.OnceValue(func() map[i18n.Lang]func() *template.Template {
 		all := map[i18n.Lang]func() *template.Template{}
@@ -32,6 +36,8 @@ func NewTemplates(files fs.FS, funcs template.FuncMap) Templates {
 	})}
 }
 
+// parseTemplates parses the .html files in the root and the immediate subdirectories of files, and binds their
+// translation functions to language l. It panics if a file cannot be read or parsed.
 func parseTemplates(files fs.FS, funcs template.FuncMap, l i18n.Lang) *template.Template {
 	words := template.FuncMap{
 		"tr":   func(msg i18n.Msg, args ...any) string { return msg.In(l, args...) },
@@ -40,7 +46,8 @@ func parseTemplates(files fs.FS, funcs template.FuncMap, l i18n.Lang) *template.
 	}
 	all := template.New("").Funcs(words).Funcs(funcs)
 
-	// ParseFS would drop the folders from the names, so that one file could replace another.
+	// Do not use ParseFS, because it names templates by their base name, so files in different directories could
+	// replace each other.
 	for _, pattern := range []string{"*.html", "*/*.html"} {
 		names, _ := fs.Glob(files, pattern) // the pattern is valid
 		for _, name := range names {
@@ -60,10 +67,11 @@ func parseTemplates(files fs.FS, funcs template.FuncMap, l i18n.Lang) *template.
 	return all
 }
 
-// translate replaces each action that is just say with one string by its text, so that it costs no
-// calls by reflection whenever a page is written.
+// translate speeds up a parsed template by translating its constant messages into language l in advance. It modifies
+// the parse tree in place, replacing each action of the form {{tr "text"}} with the translated text. That saves a call
+// by reflection each time the page is rendered.
 func translate(list *parse.ListNode, l i18n.Lang) {
-	if list == nil { // a branch without an else, or a node that is no branch
+	if list == nil { // a branch without an else, or a node that is not a branch
 		return
 	}
 
@@ -88,7 +96,8 @@ func translate(list *parse.ListNode, l i18n.Lang) {
 	}
 }
 
-// constantText returns the text of a pipeline that is just say with one string.
+// constantText returns the message in a template action of the form {{tr "text"}}, which can be translated in advance.
+// The result ok is false for any other action, including a call of tr with further arguments.
 func constantText(pipe *parse.PipeNode) (_ i18n.Msg, ok bool) {
 	args := pipe.Cmds[0].Args
 	if len(pipe.Decl) > 0 || len(pipe.Cmds) > 1 || len(args) != 2 || args[0].String() != "tr" {
@@ -101,7 +110,7 @@ func constantText(pipe *parse.PipeNode) (_ i18n.Msg, ok bool) {
 	return i18n.Msg(msg.Text), true
 }
 
-// Execute runs the named template.
+// Execute renders the named template to w in language l. The model parameter is the template's data.
 func (t Templates) Execute(w io.Writer, name string, l i18n.Lang, model any) error {
 	if err := t.byLanguage()[l.Known()]().ExecuteTemplate(w, name, model); err != nil {
 		return fmt.Errorf("the page cannot be written: %w", err)
@@ -109,14 +118,16 @@ func (t Templates) Execute(w io.Writer, name string, l i18n.Lang, model any) err
 	return nil
 }
 
-// pagePolicy lets a page load from and send to its own server only, and lets no other page frame it.
+// pagePolicy is the Content-Security-Policy for HTML pages. A page may load resources from, and submit forms to, only
+// its own server. No other page may embed it in a frame.
 const pagePolicy = "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'"
 
-// pageBuffers holds the buffers of Respond.
+// pageBuffers holds reusable buffers into which [Templates.Respond] renders pages.
 var pageBuffers = sync.Pool{New: func() any { return new(bytes.Buffer) }}
 
-// Respond answers a request with the named template. It buffers the output, so that nothing is sent if the
-// template fails.
+// Respond renders the named template in language l, and sends it as an HTML response with the given status. The model
+// parameter is the template's data. If rendering fails, Respond writes nothing and returns the error, so the caller can
+// still send an error page.
 func (t Templates) Respond(
 	w http.ResponseWriter, r *http.Request, status int, name string, l i18n.Lang, model any,
 ) error {

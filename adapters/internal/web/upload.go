@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// ReceiveUpload returns the body of a request that brings files. Reading it fails after maxBytes, or if the sender does
-// not keep pace. It is only for a sender who is known.
+// ReceiveUpload returns a reader for the body of a file upload. Reading fails after maxBytes, or if the client sends
+// too slowly. An upload may keep the connection open for up to 15 minutes, so call ReceiveUpload only for an
+// authenticated client.
 func ReceiveUpload(w http.ResponseWriter, r *http.Request, maxBytes int64) io.Reader {
 	paced := &pacedBody{
 		body:    http.MaxBytesReader(w, r.Body, maxBytes),
@@ -15,12 +16,13 @@ func ReceiveUpload(w http.ResponseWriter, r *http.Request, maxBytes int64) io.Re
 		pace:    pace{began: time.Now()},
 	}
 
-	answerBy := paced.began.Add(maxTransferTime + startTime) // an upload that took too long is still answered
+	answerBy := paced.began.Add(maxTransferTime + startTime) // leave time to send an error after a timeout
 	_ = paced.control.SetWriteDeadline(answerBy)             // not every connection supports deadlines
 	return paced
 }
 
-// pacedBody is the body of a request, whose deadline moves on as it arrives.
+// pacedBody is a request body for uploads that cuts off slow clients. Each read extends the connection's read deadline
+// in proportion to the bytes received.
 type pacedBody struct {
 	pace
 	body    io.Reader

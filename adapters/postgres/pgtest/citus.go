@@ -11,16 +11,17 @@ import (
 	"testing"
 )
 
-// EnvCitus names the environment variable that, if not empty, lets tests start servers with the
-// extension Citus, which must be installed.
+// EnvCitus is the name of the environment variable that enables the tests which start their own Citus servers. Any
+// non-empty value enables them. The Citus extension must be installed.
 const EnvCitus = "MOTCUA_TEST_CITUS"
 
-// EnvCitusDSN names the environment variable with the URL of a database on a coordinator that has
-// workers. Tests create the schema motcua in it and drop it again, so it must not have one.
+// EnvCitusDSN is the name of the environment variable that holds the URL of an existing database on a Citus coordinator
+// with workers. Tests create and drop the schema "motcua" there, so the database must not already have that schema.
 const EnvCitusDSN = "MOTCUA_TEST_CITUS_DSN"
 
-// CitusDatabase returns the owner's URL of a database with Citus and without the schema motcua: the
-// one in [EnvCitusDSN], or else that of [OwnCitus].
+// CitusDatabase returns a URL for connecting, as its owner, to a Citus database that has no schema "motcua" yet. If
+// [EnvCitusDSN] is set, it uses that database, and drops the schema when the test ends. Otherwise it starts new servers
+// with [OwnCitus].
 func CitusDatabase(t testing.TB) string {
 	t.Helper()
 	skipIfShort(t)
@@ -30,7 +31,8 @@ func CitusDatabase(t testing.TB) string {
 		return OwnCitus(t).Address("motcua")
 	}
 
-	// This fails if the schema exists, so that the cleanup does not drop cases that were there before the test.
+	// Make sure that the schema does not exist yet, by creating and dropping it. The cleanup below could otherwise drop
+	// cases that were there before the test.
 	if err := Exec(address, `create schema motcua; drop schema motcua`); err != nil {
 		t.Fatalf("%s: %v", EnvCitusDSN, err)
 	}
@@ -42,14 +44,15 @@ func CitusDatabase(t testing.TB) string {
 	return address
 }
 
-// Citus is a throw-away coordinator with its workers. It has the roles motcua, motcua_app and
-// motcua_node, and the database motcua, as an administrator would set them up.
+// Citus is a temporary Citus cluster for a test: a coordinator and its workers. Each server has the database motcua and
+// the roles motcua, motcua_app and motcua_node, as an administrator would set them up.
 type Citus struct {
 	Coordinator *Cluster
 	Workers     []*Cluster
 }
 
-// citusSettings keep the servers small. None of them weakens durability.
+// citusSettings are added to postgresql.conf on every Citus server. They load the extension and keep the cluster small.
+// None of them weakens durability.
 var citusSettings = []string{
 	"shared_preload_libraries = citus",
 	"wal_level = logical",
@@ -57,8 +60,8 @@ var citusSettings = []string{
 	"citus.node_conninfo = 'sslmode=disable'",
 }
 
-// OwnCitus starts a coordinator and two workers for a single test, which may crash or stop them.
-// It skips the test under -short, and unless [EnvCitus] is set.
+// OwnCitus starts a Citus coordinator and two workers for a single test, which is free to crash or stop them. The
+// settings are extra lines for postgresql.conf. OwnCitus skips the test under -short, or if [EnvCitus] is not set.
 func OwnCitus(t testing.TB, settings ...string) *Citus {
 	t.Helper()
 	c := OwnCitusServers(t, settings...)
@@ -68,12 +71,12 @@ func OwnCitus(t testing.TB, settings ...string) *Citus {
 	return c
 }
 
-// OwnCitusServers is [OwnCitus] without creating the extension. Until [Citus.Join], the coordinator has a plain
-// database.
+// OwnCitusServers is like [OwnCitus], but leaves the three servers as independent, plain PostgreSQL servers. Call
+// [Citus.Join] to turn them into a Citus cluster.
 func OwnCitusServers(t testing.TB, settings ...string) *Citus {
 	t.Helper()
 	skipIfShort(t)
-	// Citus is not part of an ordinary installation of PostgreSQL, so these tests have to be asked for.
+	// Citus is not part of an ordinary PostgreSQL installation, so these tests are opt-in.
 	if os.Getenv(EnvCitus) == "" {
 		t.Skipf("this test starts servers with Citus; install the extension and set %s=1", EnvCitus)
 	}
@@ -93,10 +96,11 @@ func OwnCitusServers(t testing.TB, settings ...string) *Citus {
 	return &Citus{Coordinator: servers[0], Workers: servers[1:]}
 }
 
-// startCitusServer starts a server that is ready to join others, and that lasts until the test ends.
+// startCitusServer starts one PostgreSQL server with the roles and the database that it needs to join a Citus cluster.
+// The server is removed when the test ends.
 func startCitusServer(t testing.TB, settings []string) (*Cluster, error) {
 	server, err := NewCluster(settings...)
-	if server != nil { // a server that does not answer comes with an error, and must be closed too
+	if server != nil { // NewCluster can return a server together with an error, and that server must be closed too
 		t.Cleanup(func() { _ = server.Close() })
 	}
 	if err != nil {
@@ -105,7 +109,8 @@ func startCitusServer(t testing.TB, settings []string) (*Cluster, error) {
 	return server, setUpForCitus(server)
 }
 
-// Join creates the extension on all servers, and adds the workers to the coordinator.
+// Join turns the servers into a Citus cluster. It creates the extension on every server, and registers the workers with
+// the coordinator.
 func (c *Citus) Join() error {
 	err := errors.Join(
 		c.Exec(`create extension citus`),
@@ -118,7 +123,9 @@ func (c *Citus) Join() error {
 	return err
 }
 
-// setUpForCitus does what every server needs before it joins the others.
+// setUpForCitus creates the roles and the database that a server needs before it joins a Citus cluster. It also makes
+// the server log the commands that it sends to other servers for the role motcua_node, which [Citus.RemoteCommands]
+// relies on.
 func setUpForCitus(c *Cluster) error {
 	return errors.Join(
 		Exec(c.Address("postgres"), `create role motcua login; create role motcua_app login; grant motcua_app to motcua;
@@ -128,7 +135,7 @@ func setUpForCitus(c *Cluster) error {
 			alter role motcua_node set log_min_messages = notice; alter role motcua_node set client_min_messages = warning`))
 }
 
-// Address returns the URL of the database on the coordinator for a role.
+// Address returns the URL for connecting to the coordinator's database motcua as the given role.
 func (c *Citus) Address(role string) string {
 	return fmt.Sprintf("postgres://%s@%s/motcua?sslmode=disable", role, c.Coordinator.Host())
 }
@@ -138,17 +145,20 @@ func (c *Citus) Exec(statement string, args ...any) error {
 	return Exec(c.Address("postgres"), statement, args...)
 }
 
-// Host returns the server's address and port, as Citus names a worker.
+// Host returns the server's address in the form "host:port", which is how Citus identifies a worker.
 func (c *Cluster) Host() string { return fmt.Sprintf("127.0.0.1:%d", c.port) }
 
-// log returns all that the server has logged.
+// log returns the contents of the server's log file.
 func (c *Cluster) log() (string, error) {
 	log, err := os.ReadFile(filepath.Join(c.dir, "log"))
 	return string(log), err
 }
 
-// RemoteCommands returns the commands that any server sent to another on behalf of motcua_node while
-// do ran, in order for each server. Their texts end at the first line break.
+// RemoteCommands runs the given function, and returns the SQL commands that the Citus servers sent to each other in the
+// meantime. A test can thus check what a call costs across the cluster.
+//
+// The code under test must log in as motcua_node, because the servers log these commands only for that role. The result
+// has the first line of each command, grouped by the sending server and in the order of sending.
 func (c *Citus) RemoteCommands(do func() error) ([]string, error) {
 	servers := append([]*Cluster{c.Coordinator}, c.Workers...)
 	sizesBefore := make([]int, len(servers))
@@ -164,7 +174,7 @@ func (c *Citus) RemoteCommands(do func() error) ([]string, error) {
 		return nil, err
 	}
 
-	// setUpForCitus has every server log the commands that it sends for motcua_node.
+	// setUpForCitus has configured every server to log these commands.
 	var commands []string
 	for i, server := range servers {
 		log, err := server.log()

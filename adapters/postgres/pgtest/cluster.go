@@ -20,26 +20,29 @@ import (
 	"syscall"
 	"time"
 
-	_ "github.com/lib/pq" // the driver "postgres"
+	_ "github.com/lib/pq" // registers the database/sql driver "postgres"
 )
 
 // ErrMissing means that PostgreSQL is not installed, or may not be run here.
 var ErrMissing = errors.New("PostgreSQL is not available")
 
-// Cluster is a throw-away server with its own folder and loopback port. PostgreSQL refuses to run
-// as root, so under root it runs as the user postgres.
+// Cluster is a temporary PostgreSQL server for tests, with its own data directory and loopback port. If the tests run
+// as root, the server runs as the user postgres, because PostgreSQL refuses to run as root.
 type Cluster struct {
 	port   int
 	dir    string
 	bin    string
 	user   *syscall.Credential
-	stdin  io.WriteCloser // the supervisor's input; closing it ends the server
-	stdout *bufio.Reader  // the supervisor's output
+	stdin  io.WriteCloser // the input of the supervisor script; closing it stops the server
+	stdout *bufio.Reader  // the output of the supervisor script
 	done   chan error
 }
 
-// supervisor is a script that runs the server and takes one command per line. Its input ends when
-// this process does, however that happens; it then stops the server and removes the files.
+// supervisor is a shell script that runs a PostgreSQL server, and ensures that the server does not outlive the tests.
+// Its arguments are the directory of the binaries and the cluster's directory.
+//
+// It reads one command per line from standard input, and echoes each command when it is done. The input ends when the
+// test process exits, even by a crash. The script then stops the server and removes its files.
 const supervisor = `
 start() { "$1/postgres" -D "$2/data" >>"$2/log" 2>&1 </dev/null & pid=$!; }
 all() { kill -"$1" $pid && kill -"$1" $(grep -ls "^PPid:.$pid\$" /proc/[0-9]*/status | cut -d/ -f3); } 2>/dev/null
@@ -58,7 +61,8 @@ stop QUIT
 rm -rf "$2"
 `
 
-// baseSettings are appended to the defaults of initdb. None of them weakens durability.
+// baseSettings is appended to the postgresql.conf of every test server. The format arguments are the port and the
+// directory for the Unix socket. None of the settings weakens durability.
 const baseSettings = `
 listen_addresses = '127.0.0.1'
 port = %d
@@ -70,8 +74,8 @@ log_min_messages = warning
 log_min_error_statement = panic
 `
 
-// NewCluster creates and starts a cluster, with lines appended to its configuration. It lasts until
-// Close or the end of the process.
+// NewCluster creates and starts a temporary PostgreSQL server. The given lines are appended to its postgresql.conf. The
+// server runs until [Cluster.Close] is called or the process exits.
 func NewCluster(lines ...string) (*Cluster, error) {
 	bin, err := findBinaries()
 	if err != nil {
@@ -80,7 +84,8 @@ func NewCluster(lines ...string) (*Cluster, error) {
 	return newCluster(bin, lines, "initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C.UTF-8")
 }
 
-// NewStandby creates and starts a standby of the cluster, with lines appended to its configuration.
+// NewStandby creates and starts a new server that replicates c as a streaming standby. The given lines are appended to
+// the standby's postgresql.conf.
 func (c *Cluster) NewStandby(lines ...string) (*Cluster, error) {
 	return newCluster(c.bin, lines,
 		"pg_basebackup", "--dbname", c.Address("postgres"), "--write-recovery-conf", "--checkpoint=fast")
@@ -89,11 +94,15 @@ func (c *Cluster) NewStandby(lines ...string) (*Cluster, error) {
 // Promote makes a standby the primary, and waits until it accepts writes.
 func (c *Cluster) Promote() error { return Exec(c.Address("postgres"), "select pg_promote()") }
 
-// Tool returns the path of one of the server's programs, such as pg_dump.
+// Tool returns the path of a PostgreSQL program, such as pg_dump, from the same installation as the server.
 func (c *Cluster) Tool(name string) string { return filepath.Join(c.bin, name) }
 
-// newCluster starts a cluster on the files that a program creates. If the server then does not answer, it returns
-// the cluster together with the error, so that the caller can close it: its supervisor is running by then.
+// newCluster creates and starts a temporary PostgreSQL server, using the binaries in the directory bin. The program
+// parameter names the command that creates the data directory: initdb or pg_basebackup. The lines are appended to
+// postgresql.conf.
+//
+// If the server does not start answering, newCluster returns the Cluster as well as the error. The caller must then
+// close the Cluster, because its supervisor script is already running.
 func newCluster(bin string, lines []string, program string, args ...string) (*Cluster, error) {
 	cluster := &Cluster{bin: bin, done: make(chan error, 1)}
 	if os.Getuid() == 0 { // PostgreSQL refuses to run as root
@@ -104,7 +113,7 @@ func newCluster(bin string, lines []string, program string, args ...string) (*Cl
 		cluster.user = credential
 	}
 
-	// Once the supervisor runs, it is the one that removes the folder.
+	// If setup fails, remove the directory here. Once the supervisor script is running, the script removes it.
 	if err := cluster.init(lines, program, args); err != nil {
 		_ = os.RemoveAll(cluster.dir)
 		return nil, err
@@ -116,8 +125,9 @@ func newCluster(bin string, lines []string, program string, args ...string) (*Cl
 	return cluster, cluster.Start()
 }
 
-// findBinaries returns the folder of the newest version that is installed in Debian's layout, or else the folder of
-// the initdb on the PATH.
+// findBinaries returns the directory that holds the PostgreSQL server programs. It prefers the newest version under
+// /usr/lib/postgresql, where Debian installs them, and otherwise looks for initdb on the PATH. It returns ErrMissing if
+// it finds neither.
 func findBinaries() (string, error) {
 	// Debian does not put the server's programs on the PATH.
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
@@ -132,7 +142,7 @@ func findBinaries() (string, error) {
 		return filepath.Dir(path), nil
 	}
 
-	// The version is what the star has matched. One that is not an integer, such as the old 9.6, counts as 0.
+	// The version is the path element that "*" matched. A version that is not an integer, such as 9.6, counts as 0.
 	version := func(path string) int {
 		n, _ := strconv.Atoi(strings.Split(path, "/")[4])
 		return n
@@ -141,7 +151,8 @@ func findBinaries() (string, error) {
 	return filepath.Dir(newest), nil
 }
 
-// serverUser returns the user postgres, or ErrMissing.
+// serverUser returns the uid and gid of the system user postgres, under which servers are started when the tests run as
+// root. It returns ErrMissing if there is no such user.
 func serverUser() (*syscall.Credential, error) {
 	owner, err := user.Lookup("postgres")
 	if err != nil {
@@ -159,14 +170,15 @@ func serverUser() (*syscall.Credential, error) {
 	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, nil
 }
 
-// init creates the cluster's folder, has a program create the data files in it, and appends baseSettings and lines to
-// the configuration.
+// init creates a new PostgreSQL server's files in a temporary directory, and picks its port. The program parameter
+// names the command that creates the data files, initdb or pg_basebackup, and args are its arguments. The lines are
+// extra settings for postgresql.conf.
 func (c *Cluster) init(lines []string, program string, args []string) (err error) {
 	c.dir, err = os.MkdirTemp("", "motcua-postgres-")
 	if err != nil {
 		return err
 	}
-	if c.user != nil { // root has made the folder, and the server's user must be able to write to it
+	if c.user != nil { // root created the directory, but the server's user must be able to write to it
 		if err := os.Chown(c.dir, int(c.user.Uid), int(c.user.Gid)); err != nil {
 			return err
 		}
@@ -193,8 +205,8 @@ func (c *Cluster) init(lines []string, program string, args []string) (err error
 	return errors.Join(err, conf.Close())
 }
 
-// command returns a command that runs as the server's user, in the cluster's folder. A name without a slash is one
-// of the server's programs.
+// command returns an exec.Cmd that runs as the server's user, in the cluster's directory. A name without a slash, such
+// as "initdb", is looked up among the PostgreSQL binaries.
 func (c *Cluster) command(name string, args ...string) *exec.Cmd {
 	if !strings.Contains(name, "/") {
 		name = filepath.Join(c.bin, name)
@@ -206,10 +218,14 @@ func (c *Cluster) command(name string, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// startSupervisor starts the script supervisor and keeps its pipes. The server does not run until [Cluster.Start].
+// startSupervisor starts the shell script that controls the PostgreSQL server (see supervisor), and stores the script's
+// input and output pipes in c. The server itself does not run until [Cluster.Start] is called.
+//
+// It also adds the input pipe to the global pipes map. The garbage collector could otherwise close the pipe, which
+// would stop the server.
 func (c *Cluster) startSupervisor() error {
 	cmd := c.command("/bin/sh", "-c", supervisor, "sh", c.bin, c.dir)
-	cmd.SysProcAttr.Setpgid = true // keep the test's interrupt from reaching the server
+	cmd.SysProcAttr.Setpgid = true // so that Ctrl-C on the test does not reach the server
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return err
@@ -230,11 +246,12 @@ func (c *Cluster) startSupervisor() error {
 	return nil
 }
 
-// pipes keeps the supervisors' inputs from being garbage collected, which would close them. They are its keys.
-// Several clusters may start at once.
+// pipes holds, as its keys, the input pipe of every supervisor script. Otherwise the garbage collector could close a
+// pipe, which would stop its server. It is a sync.Map because several clusters may start at once.
 var pipes sync.Map
 
-// send gives the supervisor a command, and waits for the echo which says that it is done.
+// send writes a command, such as "start" or "crash", to the shell script that controls the server. It waits until the
+// script echoes the command, which means that the script has carried it out.
 func (c *Cluster) send(word string) error {
 	if _, err := fmt.Fprintln(c.stdin, word); err != nil {
 		return err
@@ -248,7 +265,8 @@ func (c *Cluster) send(word string) error {
 	return awaitSupervisor(word, echoed)
 }
 
-// awaitSupervisor returns the result of one of the supervisor's actions, or an error after two minutes.
+// awaitSupervisor waits for the script that controls the server to finish an action, and returns the value received
+// from result. It gives up after two minutes, with an error that names the action.
 func awaitSupervisor(action string, result <-chan error) error {
 	select {
 	case err := <-result:
@@ -284,13 +302,13 @@ func (c *Cluster) Crash() error { return c.send("crash") }
 // Freeze suspends all processes of the server, so that it accepts connections and never answers.
 func (c *Cluster) Freeze() error { return c.send("freeze") }
 
-// Thaw lets a frozen server go on.
+// Thaw resumes a server that was suspended by [Cluster.Freeze].
 func (c *Cluster) Thaw() error { return c.send("thaw") }
 
 // Stop ends every session and shuts the server down cleanly.
 func (c *Cluster) Stop() error { return c.send("stop") }
 
-// Address returns the superuser's URL of a database in the cluster.
+// Address returns the URL for connecting to the named database as the superuser.
 func (c *Cluster) Address(database string) string {
 	return fmt.Sprintf("postgres://postgres@127.0.0.1:%d/%s?sslmode=disable", c.port, database)
 }
@@ -303,7 +321,8 @@ func (c *Cluster) Close() error {
 	return awaitSupervisor("exit", c.done)
 }
 
-// Exec runs one statement on the server at address.
+// Exec connects to the PostgreSQL database with the given URL, runs one statement, and disconnects. It times out after
+// a minute.
 func Exec(address, statement string, args ...any) error {
 	db, err := sql.Open("postgres", address)
 	if err != nil {
@@ -317,8 +336,8 @@ func Exec(address, statement string, args ...any) error {
 	return err
 }
 
-// FreePort returns an unused loopback port. It is below the usual ephemeral range, from which an outgoing
-// connection could take it before the server does.
+// FreePort returns an unused TCP port on the loopback interface, for a server that is about to start. The port is below
+// the usual ephemeral range, so that an outgoing connection cannot take it in the meantime.
 func FreePort() (int, error) {
 	for {
 		port := 20000 + rand.IntN(10000)

@@ -1,10 +1,15 @@
-// Package pgtest provides PostgreSQL for tests and benchmarks: an empty database per test,
-// throw-away servers, a pooler, and a proxy that cuts connections. It uses the server in
-// MOTCUA_TEST_POSTGRES_DSN, or starts one from the binaries installed on this machine. It keeps no
-// data.
+// Package pgtest provides PostgreSQL databases for tests and benchmarks. The tests of motcua use it, and so can the
+// tests of a program that embeds the engine.
+//
+// [Start] gives each test an empty database. It uses the server named by MOTCUA_TEST_POSTGRES_DSN. Otherwise, if
+// [EnvEnable] allows it, Start runs a temporary server from the binaries installed on this machine. No data is kept
+// afterwards.
 //
 //	url := pgtest.Start(t) // skips t if PostgreSQL is not available
 //	s, err := postgres.Open(ctx, postgres.Config{URL: url, Mode: postgres.Create})
+//
+// To test failures, [OwnCluster] starts a server that a test may crash, and [Proxy] cuts connections. [Bouncer] puts a
+// connection pooler in front of a database.
 //
 // The API of this package may change in any release.
 package pgtest
@@ -26,12 +31,12 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-// EnvDSN names the environment variable with the URL of a server on which tests may create
-// databases and roles.
+// EnvDSN is the name of the environment variable that holds the URL of an existing PostgreSQL server. Tests may create
+// databases and roles on that server.
 const EnvDSN = "MOTCUA_TEST_POSTGRES_DSN"
 
-// EnvEnable names the environment variable that, if not empty, lets tests start their own server. The build tag
-// "full" does the same.
+// EnvEnable is the name of the environment variable that allows tests to start their own PostgreSQL server. Any
+// non-empty value allows it, and so does the build tag "full".
 const EnvEnable = "MOTCUA_TEST_POSTGRES"
 
 // shared is the server that [Start] uses for all tests of the process.
@@ -39,11 +44,14 @@ var shared struct {
 	once    sync.Once
 	address string
 	err     error
-	next    atomic.Int64 // numbers the databases
+	next    atomic.Int64 // a counter that makes database names unique
 }
 
-// OwnCluster starts a server for a single test, which may crash or stop it. It skips the test
-// under -short, and unless PostgreSQL is installed and tests may start it; see [EnvEnable].
+// OwnCluster starts a PostgreSQL server for a single test, which is free to crash or stop it. The settings are extra
+// lines for postgresql.conf. The server is removed when the test ends.
+//
+// OwnCluster skips the test under -short, if PostgreSQL is not installed, or if starting servers is not enabled; see
+// [EnvEnable].
 func OwnCluster(t testing.TB, settings ...string) *Cluster {
 	t.Helper()
 	skipIfShort(t)
@@ -60,7 +68,7 @@ func clusterIfAllowed(settings ...string) (*Cluster, error) {
 	return NewCluster(settings...)
 }
 
-// skipIfShort skips the test under -short, whatever the environment says.
+// skipIfShort skips the test under -short, even if a PostgreSQL server is available.
 func skipIfShort(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
@@ -68,7 +76,8 @@ func skipIfShort(t testing.TB) {
 	}
 }
 
-// skipOrFail skips the test on ErrMissing and fails it on any other error.
+// skipOrFail skips the test if err is ErrMissing, which means that PostgreSQL is not available. It fails the test on
+// any other error, and does nothing if err is nil.
 func skipOrFail(t testing.TB, err error) {
 	t.Helper()
 	if errors.Is(err, ErrMissing) {
@@ -79,9 +88,11 @@ func skipOrFail(t testing.TB, err error) {
 	}
 }
 
-// Start returns the owner's URL of a new, empty database. All tests of the process share one
-// cluster, which is removed when the process ends, however it ends. On an external server the
-// database is dropped when the test ends. Start skips the test under -short, or if there is no server.
+// Start creates an empty PostgreSQL database for a test, and returns a URL for connecting as its owner. It skips the
+// test under -short, or if no server is available.
+//
+// If [EnvDSN] is set, the database is created on that server, and dropped when the test ends. Otherwise all the tests
+// of the process share one temporary server, which is removed when the process exits, even by a crash.
 func Start(t testing.TB) string {
 	t.Helper()
 	skipIfShort(t)
@@ -91,7 +102,8 @@ func Start(t testing.TB) string {
 	return create(t, shared.address, "")
 }
 
-// findOrStartServer returns the URL in [EnvDSN], or else that of a new cluster.
+// findOrStartServer returns the URL of the PostgreSQL server on which tests create their databases. It uses the
+// environment variable [EnvDSN] if that is set, and otherwise starts a temporary server.
 func findOrStartServer() (string, error) {
 	if address := os.Getenv(EnvDSN); address != "" {
 		return address, nil
@@ -104,8 +116,8 @@ func findOrStartServer() (string, error) {
 	return cluster.Address("postgres"), nil
 }
 
-// Copy returns the URL of a copy of the database at address, which must have no connections. This
-// is faster than migrating a new one.
+// Copy clones the database with the given URL, and returns the URL of the clone. This is faster than running the
+// migrations on a new database. The original must have no open connections.
 func Copy(t testing.TB, address string) string {
 	t.Helper()
 	original, err := url.Parse(address)
@@ -115,7 +127,8 @@ func Copy(t testing.TB, address string) string {
 	return create(t, address, ` template `+strings.TrimPrefix(original.Path, "/"))
 }
 
-// create makes a database on the server at address, and returns its URL. options end the statement that creates it.
+// create creates a uniquely named database for a test, and returns its URL. The address parameter is the URL of any
+// database on the same server. The options string, such as " template x", is appended to the CREATE DATABASE statement.
 func create(t testing.TB, address, options string) string {
 	t.Helper()
 	parsed, err := url.Parse(address)
@@ -123,8 +136,8 @@ func create(t testing.TB, address, options string) string {
 		t.Fatal(err)
 	}
 
-	// Connect to the maintenance database, because a template cannot be copied while another session is connected to
-	// it, as that of a second copy would be.
+	// Connect to the database "postgres" rather than the one in address. A template cannot be copied while another
+	// session is connected to it, so concurrent calls of Copy would otherwise fail.
 	parsed.Path = "/postgres"
 	server := parsed.String()
 
@@ -132,7 +145,7 @@ func create(t testing.TB, address, options string) string {
 	if err := Exec(server, `create database `+name+options); err != nil {
 		t.Fatal(err)
 	}
-	if os.Getenv(EnvDSN) != "" { // otherwise it is removed with the cluster
+	if os.Getenv(EnvDSN) != "" { // on a temporary server, the database is removed with the server
 		t.Cleanup(func() {
 			// "force" ends the sessions that the test has left open, which would prevent the drop.
 			if err := Exec(server, `drop database if exists `+name+` with (force)`); err != nil {
@@ -145,8 +158,9 @@ func create(t testing.TB, address, options string) string {
 	return parsed.String()
 }
 
-// bouncerSupervisor runs pgbouncer until its input ends. It uses KILL because a shell's background
-// jobs ignore the gentler signals, and pgbouncer has nothing to save.
+// bouncerSupervisor is a shell script that runs pgbouncer until the script's standard input is closed, and then removes
+// pgbouncer's directory. It stops pgbouncer with SIGKILL, because a shell's background jobs ignore the gentler signals
+// and pgbouncer has nothing to save.
 const bouncerSupervisor = `"$1" "$2/pgbouncer.ini" >>"$2/log" 2>&1 </dev/null & pid=$!
 while read -r word; do :; done
 kill -KILL $pid 2>/dev/null; wait $pid
@@ -167,8 +181,9 @@ max_client_conn = 200
 ignore_startup_parameters = extra_float_digits
 `
 
-// Bouncer starts pgbouncer in transaction mode in front of the database at address, and returns the URL that goes
-// through it. pgbouncer connects to the server as user. Bouncer skips the test if pgbouncer is not installed.
+// Bouncer starts the connection pooler pgbouncer, in transaction mode, in front of the database with the given URL. It
+// returns a URL that connects through the pooler. The user parameter is the role with which pgbouncer logs in to the
+// server. Bouncer skips the test if pgbouncer is not installed.
 func Bouncer(t testing.TB, address, user string) string {
 	t.Helper()
 	program, err := exec.LookPath("pgbouncer")
@@ -215,21 +230,22 @@ func Bouncer(t testing.TB, address, user string) string {
 	}
 }
 
-// runBouncer starts pgbouncer with the configuration in dir. When the test ends, it stops the program and removes dir.
+// runBouncer starts pgbouncer with the file pgbouncer.ini in dir. The program parameter is the path of the executable.
+// When the test ends, pgbouncer is stopped and dir is removed.
 func runBouncer(t testing.TB, program, dir string) {
 	t.Helper()
 	cmd := exec.Command("/bin/sh", "-c", bouncerSupervisor, "sh", program, dir)
 	cmd.Dir = dir
-	// In a process group of its own, the script survives an interrupt of the test, and can still clean up.
+	// Give the script its own process group, so that it survives Ctrl-C on the test and can still clean up.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 
 	// Like PostgreSQL, pgbouncer refuses to run as root.
 	if os.Getuid() == 0 {
 		credential, err := serverUser()
-		if err != nil { // with no other user to run it as, pgbouncer is as good as not installed
+		if err != nil { // there is no other user to run it as
 			t.Skip(err)
 		}
-		// Root's umask may have closed the configuration to other users.
+		// Root's umask may have made the files unreadable for other users.
 		for _, path := range []string{dir, filepath.Join(dir, "pgbouncer.ini")} {
 			if err := os.Chown(path, int(credential.Uid), int(credential.Gid)); err != nil {
 				t.Fatal(err)

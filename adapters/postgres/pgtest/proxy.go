@@ -10,42 +10,45 @@ import (
 	"time"
 )
 
-// Cut is how a connection ends.
+// Cut is a kind of network failure that a [Proxy] can simulate on a connection.
 type Cut int
 
-// The ways to cut a connection. In all of them the server's reply is lost.
+// The kinds of network failure that a [Proxy] can simulate. In all of them the server's reply is lost.
 const (
-	CutEOF        Cut = iota // a clean close, as when a load balancer goes away
-	CutReset                 // a reset
-	CutBlackHole             // the connection stays open, but nothing passes any more
-	CutBeforeSend            // the server never receives the statement
+	CutEOF        Cut = iota // the client sees a clean close, as when a load balancer goes away
+	CutReset                 // the client gets a TCP reset
+	CutBlackHole             // the connection stays open, but all further data is dropped
+	CutBeforeSend            // the connection is closed before the server receives the statement
 )
 
-// disconnectDelay is how long the server takes to notice that a client was cut off.
+// disconnectDelay is how long the proxy keeps the server's side of a cut connection open after the client's side has
+// closed. It simulates a server that is slow to notice a network failure.
 const disconnectDelay = 2 * time.Second
 
-// Proxy forwards connections to a server and cuts them on demand. It is safe for concurrent use.
+// Proxy is a TCP proxy that lets a test simulate network failures between a client and PostgreSQL, by cutting
+// connections on demand. It is safe for concurrent use.
 type Proxy struct {
 	listener net.Listener
 	server   string
-	address  url.URL // as clients see it
+	address  url.URL // the database's URL through the proxy
 	cuts     atomic.Int64
 
 	mu    sync.Mutex
-	text  []byte // cut the connection that sends this; nil for none
+	text  []byte // the next connection that sends these bytes is cut; nil if no cut is pending
 	how   Cut
-	pause time.Duration // between the text and the cut
-	live  []*link       // oldest first
+	pause time.Duration // the delay between seeing text and cutting the connection
+	live  []*link       // the open connections, oldest first
 }
 
-// link is one connection through a proxy.
+// link is one proxied connection: the socket to the client and the socket to the server.
 type link struct {
 	client, server net.Conn
 	dropReplies    atomic.Bool // drop what the server sends
 	dropRequests   atomic.Bool // drop what the client sends
 }
 
-// NewProxy starts a proxy for the database at address on a free loopback port.
+// NewProxy starts a proxy that listens on a free loopback port and forwards connections to a database. The address
+// parameter is the database's URL.
 func NewProxy(address string) (*Proxy, error) {
 	parsed, err := url.Parse(address)
 	if err != nil {
@@ -62,11 +65,13 @@ func NewProxy(address string) (*Proxy, error) {
 	return proxy, nil
 }
 
-// URL returns the address of the database through the proxy.
+// URL returns the URL for connecting to the database through the proxy.
 func (p *Proxy) URL() string { return p.address.String() }
 
-// CutOn cuts the next connection that sends text, pause after it did so. It fires once, and
-// replaces the previous call; "" cancels.
+// CutOn arranges to cut the next connection on which a client sends the given text, such as part of an SQL statement.
+// The pause parameter is the delay between seeing the text and cutting the connection.
+//
+// Only one connection is cut. Each call replaces any cut that is still pending, and an empty text just cancels it.
 func (p *Proxy) CutOn(text string, how Cut, pause time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -79,8 +84,9 @@ func (p *Proxy) CutOn(text string, how Cut, pause time.Duration) {
 	p.pause = pause
 }
 
-// CutOne cuts one of the n live connections, chosen by pick, whatever it is doing. It reports
-// whether there was one.
+// CutOne immediately cuts one open connection, whatever the connection is doing. The pick function receives the number
+// of open connections, and returns the index of the one to cut; rand.IntN is suitable. CutOne returns false if no
+// connection is open.
 func (p *Proxy) CutOne(how Cut, pick func(n int) int) bool {
 	p.mu.Lock()
 	if len(p.live) == 0 {
@@ -121,7 +127,8 @@ func (p *Proxy) Close() error {
 	return err
 }
 
-// trigger reports whether sent contains the text of CutOn, and clears the text if so.
+// trigger reports whether the bytes that a client has sent contain the text that [Proxy.CutOn] is waiting for. If so,
+// it returns the kind of cut and the delay before it, and clears the text so that only one connection is cut.
 func (p *Proxy) trigger(sent []byte) (Cut, time.Duration, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -132,7 +139,8 @@ func (p *Proxy) trigger(sent []byte) (Cut, time.Duration, bool) {
 	return p.how, p.pause, true
 }
 
-// serve accepts clients until the listener is closed or fails.
+// serve accepts client connections until the listener is closed or fails. For each client it connects to the server,
+// and starts forwarding data in both directions.
 func (p *Proxy) serve() {
 	for {
 		client, err := p.listener.Accept()
@@ -155,7 +163,8 @@ func (p *Proxy) serve() {
 	}
 }
 
-// forwardReplies copies from the server to the client, until the server's side ends.
+// forwardReplies copies data from the server to the client, and discards the data once the connection has been cut.
+// When the server's side closes, it closes the client's side too.
 func (p *Proxy) forwardReplies(conn *link) {
 	defer p.drop(conn)
 
@@ -171,15 +180,16 @@ func (p *Proxy) forwardReplies(conn *link) {
 	}
 }
 
-// forwardRequests copies from the client to the server, until the client's side ends. It cuts the connection if the
-// client sends the text of CutOn.
+// forwardRequests copies data from the client to the server until the client's side closes. If the client sends the
+// text that [Proxy.CutOn] is waiting for, forwardRequests cuts the connection.
 func (p *Proxy) forwardRequests(conn *link) {
 	buffer := make([]byte, 1<<20)
 	for {
 		n, err := conn.client.Read(buffer)
 		if err != nil {
-			// After a cut the server keeps the session, with its transaction and locks, for a while, as it does after
-			// a real network failure, unless CutBeforeSend has closed it. An ordinary close is passed on at once.
+			// After a cut, delay closing the server's side. The server then keeps the session's transaction and locks
+			// for a while, as it would after a real network failure. (CutBeforeSend has already closed that side.) Pass
+			// on an ordinary close at once.
 			if wasCut := conn.dropReplies.Load(); wasCut {
 				time.AfterFunc(disconnectDelay, func() { _ = conn.server.Close() })
 			} else {
@@ -194,8 +204,8 @@ func (p *Proxy) forwardRequests(conn *link) {
 			conn.dropReplies.Store(true) // drop the reply, however soon it comes
 		}
 
-		// Cuts other than CutBeforeSend let the statement through, so it may take effect without the client knowing.
-		// Once the connection is cut, nothing more gets through. A failed write shows in forwardReplies.
+		// Except with CutBeforeSend, forward the statement that triggers the cut, so that it may take effect without
+		// the client knowing. Ignore a write error, because forwardReplies will notice the broken connection.
 		isWithheld := triggered && how == CutBeforeSend
 		if !conn.dropRequests.Load() && !isWithheld {
 			_, _ = conn.server.Write(request)
@@ -209,7 +219,9 @@ func (p *Proxy) forwardRequests(conn *link) {
 	}
 }
 
-// cut ends a connection on the client's side. Except with CutBeforeSend, the server does not notice yet.
+// cut simulates a network failure on one proxied connection. It stops forwarding in both directions, and closes the
+// sockets that the kind of failure calls for. CutBlackHole closes neither socket, and CutBeforeSend closes both. The
+// other kinds close only the client's socket, so that the server does not notice the failure yet.
 func (p *Proxy) cut(conn *link, how Cut) {
 	p.cuts.Add(1)
 	conn.dropReplies.Store(true)
@@ -226,7 +238,8 @@ func (p *Proxy) cut(conn *link, how Cut) {
 	_ = conn.client.Close()
 }
 
-// drop removes a connection whose server has gone.
+// drop closes a connection and removes it from the list of open connections. It is called when the server's side has
+// closed.
 func (p *Proxy) drop(conn *link) {
 	conn.close()
 
@@ -235,7 +248,6 @@ func (p *Proxy) drop(conn *link) {
 	p.live = slices.DeleteFunc(p.live, func(other *link) bool { return other == conn })
 }
 
-// close closes both sides of the connection.
 func (l *link) close() {
 	_ = l.client.Close()
 	_ = l.server.Close()

@@ -1,6 +1,6 @@
 package wire
 
-// Application is the request body with which an applicant applies.
+// Application is the request body with which an applicant submits an application and so opens a case.
 type Application struct {
 	District  string `json:"district" minLength:"1" maxLength:"64" doc:"The district that makes the offer" example:"phuong-hoan-kiem"`
 	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The procedure of the offer" example:"birth-registration"`
@@ -8,12 +8,12 @@ type Application struct {
 	Reply
 }
 
-// Reply is the request body with which an applicant takes an action.
+// Reply is the request body with which an applicant takes an action on their case, such as supplying missing documents.
 type Reply struct {
 	Input Input `json:"input,omitempty" doc:"The answers to the form, by the names of its properties. A document is a list of ids from POST /applicant/uploads"`
 }
 
-// OwnCaseParam is embedded in the input of the applicant's operations with {case} in their path.
+// OwnCaseParam is the {case} path parameter in the API for applicants. Handlers embed it in their input types.
 type OwnCaseParam struct {
 	Case string `path:"case" maxLength:"128" doc:"The case's number, or its key (with a slash as %2F)" example:"000.00.16.H29-261116-0001"`
 }

@@ -5,17 +5,18 @@ import (
 	"encoding/json"
 )
 
-// Input is the input of a command, by key.
+// Input holds the form values of a command, keyed by name.
 type Input map[string]any
 
-// UnmarshalJSON keeps each number as it was written, because a float64 would round a long one.
+// UnmarshalJSON decodes numbers as [json.Number], because a float64 would round a long number.
 func (in *Input) UnmarshalJSON(data []byte) error {
 	decoder := json.NewDecoder(bytes.NewReader(data))
 	decoder.UseNumber()
 	return decoder.Decode((*map[string]any)(in))
 }
 
-// Form is the payload of a command. The options of a case say which input each move takes.
+// Form holds the fields that are shared by the requests to open a case and to act on one. To learn which input an
+// action needs, a client first requests the case's options, which list the possible actions.
 type Form struct {
 	For     string `json:"for,omitempty" maxLength:"128" doc:"Who the caller acts for: an officer on leave, or applicant"`
 	Input   Input  `json:"input,omitempty" maxProperties:"200" doc:"The values that the transition's form asks for. A key is the name of a field or document, or reason, lacks, items, unit, officer, answer, field, stated, duplicate_of, extend-TIMER, unit-CHILD or item-N. A value may be sent as its JSON type or as a string. A document is a list of upload ids, or on_paper. A list with one element is treated as that element. An empty value is treated as absent. The event rule takes from, to, held_by and charge, or else revoke. The events request.ask, request.extend and request.recall take the key request. The events request.ask and request.extend also take the key due" example:"{\"copies\": 2}"`
@@ -34,14 +35,14 @@ type Opening struct {
 	Form
 }
 
-// Command is the request body that moves a case.
+// Command is the request body that performs an action on a case, such as a transition.
 type Command struct {
 	Event string `json:"event" minLength:"1" maxLength:"64" doc:"The action to take: an event from the case's options" example:"claim"`
 	Form
 }
 
-// Draft is a command that may be incomplete. It is sent to ask for options and has no
-// effect.
+// Draft is a command that may be incomplete. A client sends it to ask which actions are possible on a case, and what
+// input they need. It does not change the case.
 type Draft struct {
 	Event string `json:"event,omitempty" maxLength:"64" doc:"Only this event"`
 	Form
@@ -55,7 +56,7 @@ type Takeover struct {
 	DryRun   bool   `json:"dry_run,omitempty" doc:"Only report what would be reassigned"`
 }
 
-// VersionMove is the request body that migrates the open cases of a procedure.
+// VersionMove is the request body that migrates a procedure's open cases from one version of the procedure to another.
 type VersionMove struct {
 	Procedure string            `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure"`
 	From      int               `json:"from" minimum:"1" doc:"The version to migrate from"`

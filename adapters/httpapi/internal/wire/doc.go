@@ -1,6 +1,7 @@
-// Package wire declares the parameters and bodies of the HTTP API's requests, and its error response. The other
-// responses are the types of package view and of the features.
+// Package wire declares the request parameters, request bodies and error response of the HTTP API. Package httpapi uses
+// these types in its handlers. Successful responses use the types of package view and of feature packages such as admin
+// and report.
 //
-// The OpenAPI document takes the names of its schemas from these types, and their descriptions from the comments and
-// tags. Renaming a type therefore changes every generated client.
+// The OpenAPI description takes its schema names from these types, and its descriptions from their comments and tags.
+// Renaming a type therefore changes every generated client.
 package wire

@@ -2,30 +2,32 @@ package wire
 
 import "net/url"
 
-// DistrictParam is embedded in the input of operations with {district} in their path.
+// DistrictParam is the {district} path parameter. Handlers embed it in their input types.
 type DistrictParam struct {
 	District string `path:"district" maxLength:"64" doc:"The id of a district" example:"phuong-hoan-kiem"`
 }
 
-// CaseParam is embedded in the input of operations with {case} in their path.
+// CaseParam is the {case} path parameter. Handlers embed it in their input types.
 type CaseParam struct {
 	Case string `path:"case" maxLength:"128" doc:"The case's number, id or key (with a slash as %2F). An officer may give only the end of the number, unless a case in the district has a key" example:"000.00.16.H29-261116-0001"`
 }
 
-// AsOfParam is embedded in the input of operations that can read as of another time.
+// AsOfParam is the "at" query parameter, which asks for data as of another time. Handlers embed it in their input
+// types.
 type AsOfParam struct {
 	At string `query:"at" doc:"As of this time, or the end of this date; defaults to now" example:"2026-12-01"`
 }
 
-// AsOf returns the parameter. It lets the server find it in any input that embeds it.
+// AsOf returns p.At. The server uses this method to find the parameter in any input type that embeds AsOfParam.
 func (p *AsOfParam) AsOf() string { return p.At }
 
-// IdempotencyParam is embedded in the input of operations that are safe to retry.
+// IdempotencyParam is the Idempotency-Key header, which makes a command safe to retry. Handlers embed it in their input
+// types.
 type IdempotencyParam struct {
 	Key string `header:"Idempotency-Key" maxLength:"255" doc:"A command repeated with the same key and content returns its first response"`
 }
 
-// ListParams are the filters, order and paging of a list of cases.
+// ListParams holds the query parameters that filter, sort and paginate a list of cases.
 type ListParams struct {
 	AsOfParam
 	District      string   `query:"district" maxLength:"64" doc:"The district; defaults to the caller's"`
@@ -81,12 +83,14 @@ type ListParams struct {
 	After         string   `query:"after" maxLength:"256" doc:"The value of next from the previous page; use the same order"`
 }
 
-// FileNameParam is the input of an upload, whose body is the file.
+// FileNameParam is the File-Name header of an upload. The name is sent in a header because the request body is the file
+// itself.
 type FileNameParam struct {
 	Name string `header:"File-Name" maxLength:"2000" doc:"The name of the file, percent-encoded if it is not ASCII" example:"to-khai.docx"`
 }
 
-// FileName returns the decoded name. One that is not validly percent-encoded, such as "100%.pdf", is taken as it is.
+// FileName returns the percent-decoded name of the uploaded file. A name that is not validly encoded, such as
+// "100%.pdf", is returned unchanged.
 func (p *FileNameParam) FileName() string {
 	decoded, err := url.PathUnescape(p.Name)
 	if err != nil {

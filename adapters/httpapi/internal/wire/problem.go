@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Problem is an RFC 9457 error response, extended with the moves that are possible
-// instead. It never echoes a value from the URL or the body.
+// Problem is an error response in the format of RFC 9457. For a refused command, it also lists the events that are
+// allowed instead. It never echoes a value from the URL or the body, so it is safe to log.
 type Problem struct {
 	Type   string `json:"type" format:"uri-reference" doc:"Where the code is explained"`
 	Title  string `json:"title" doc:"The kind of problem, in the requested language"`
@@ -29,7 +29,7 @@ type Problem struct {
 	After    string `json:"after,omitempty" doc:"With code gone: the feed id of the last position that is known to match. Resume the feed after this id"`
 }
 
-// InvalidInput is one error in the input.
+// InvalidInput describes one error in a request's parameters or body. An error response can list several.
 type InvalidInput struct {
 	Field  string `json:"field,omitempty" doc:"For a refused command: the key of input that is wrong or missing. An unknown key is repeated only if it looks like a name, and is otherwise …"`
 	Place  string `json:"place" doc:"The location in the input"`
@@ -46,7 +46,9 @@ func (p *Problem) GetStatus() int { return p.Status }
 // ContentType returns the media type that RFC 9457 defines.
 func (p *Problem) ContentType(string) string { return "application/problem+json" }
 
-// GetHeaders returns the response headers that the status calls for.
+// GetHeaders returns the extra headers for this error response, or nil if there are none. Status 401 gets
+// WWW-Authenticate. Retry-After asks the client to wait a minute, either after too many requests or while a database
+// restored from backup awaits an administrator's approval.
 func (p *Problem) GetHeaders() http.Header {
 	switch {
 	case p.Status == http.StatusUnauthorized:

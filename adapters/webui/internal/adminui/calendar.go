@@ -17,13 +17,15 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// closeDays closes the office on one day or on several in a row, all day or for one session.
+// closeDays implements the form that closes the office on one day or on several consecutive days. The closure covers
+// either the whole day or one period of office hours. closeDays adds one closure per day to c.file.
 func (c *change) closeDays() error {
 	c.title = c.Tr("Add a day off")
 	c.lead = c.Tr("The due dates of open cases are recalculated.")
 
 	closure, first := c.askClosure()
-	// With a mistyped year, the loop below could add a closure for each of thousands of days.
+	// Stop early, because a mistyped year would make the loop add thousands of closures. askClosure has already marked
+	// the input as invalid.
 	if !isClosablePeriod(closure.From, closure.To) {
 		return nil
 	}
@@ -38,7 +40,8 @@ func (c *change) closeDays() error {
 	return nil
 }
 
-// askClosure asks for the days, the hours and the reason of a closure. first is the input for its first day.
+// askClosure adds inputs for the dates, hours and reason of an office closure to the form, and returns the submitted
+// values. It also returns the input for the first day, so that the caller can attach a validation error to it.
 func (c *change) askClosure() (closure admin.Closure, first *forms.Input) {
 	first = c.Ask("date", "date", c.Tr("Date"), "").Required()
 	last := c.Ask("to", "date", c.Tr("Last day"), "").WithHint(c.Tr("If the office is closed for several days."))
@@ -50,14 +53,15 @@ func (c *change) askClosure() (closure admin.Closure, first *forms.Input) {
 	}
 
 	hours := c.Choose("hours", c.Tr("Hours"), "", c.Tr("All day"), c.openingHours())
-	if span, ok := calendar.ParseSession(hours.Value()); ok { // "All day" is empty, and gives a closure without hours
+	if span, ok := calendar.ParseSession(hours.Value()); ok { // "All day" has an empty value, which leaves Hours nil
 		closure.Hours = []calendar.Session{span}
 	}
 	closure.Reason = c.Ask("reason", "text", c.Tr("Reason"), "").Required().Title(i18n.Text{})
 	return closure, first
 }
 
-// openingHours returns each span in which the office or its counter is open on some day, once.
+// openingHours returns the office's distinct opening periods, such as "07:30-11:30", as choices for a form. They
+// include any periods in which only the public counter is open, such as Saturday morning.
 func (c *change) openingHours() []view.Choice {
 	var choices []view.Choice
 	for _, session := range slices.Concat(c.Cal.Data().Sessions, c.Cal.Data().Counter) {
@@ -70,7 +74,8 @@ func (c *change) openingHours() []view.Choice {
 	return choices
 }
 
-// isClosablePeriod reports whether a form accepts two dates as the first and the last day of a closure.
+// isClosablePeriod reports whether two dates are valid as the first and last day of an office closure. They must be in
+// order, and span at most [admin.MaxClosedDays] days.
 func isClosablePeriod(from, to calendar.Date) bool {
 	return from <= to && to-from < admin.MaxClosedDays
 }
@@ -81,7 +86,8 @@ func hasClosureOn(closures []calendar.Closure, day calendar.Date) bool {
 
 func compareClosureDates(x, y calendar.Closure) int { return cmp.Compare(x.Date, y.Date) }
 
-// reopenDay removes the closure on the date of the URL.
+// reopenDay implements the form that cancels an office closure. It removes from c.file the closure on the date in the
+// query parameter "date".
 func (c *change) reopenDay() error {
 	day, _ := calendar.ParseDate(c.R.URL.Query().Get("date"))
 	i := slices.IndexFunc(c.file.Closures, func(x calendar.Closure) bool { return x.Date == day })
@@ -95,29 +101,33 @@ func (c *change) reopenDay() error {
 	return nil
 }
 
-// editYear takes the district's own days off and swapped days of a year. If the year is provisional, they replace the
-// ones that the common calendar proposes.
+// editYear implements the form on which an administrator lists a year's days off. The form also lists swaps, which are
+// rest days that are worked in exchange for another day off. The query parameter "year" selects the year, and the
+// submitted lists are stored in c.file.
+//
+// Until a year's official holidays are announced, the calendar that all districts share proposes some. Such a year is
+// called provisional. The form then starts with the proposed holidays, and the submitted lists replace them.
 func (c *change) editYear() error {
 	year, _ := strconv.Atoi(c.R.URL.Query().Get("year"))
 	inForce, err := c.Cal.Year(year)
-	if err != nil { // the URL has no year, or one that the calendar does not cover in full
+	if err != nil { // the year is missing, or the calendar does not cover all of it
 		return ui.ErrNoPage
 	}
 
 	file := c.file
 	zone := c.Cal.Zone()
-	// A line of the form cannot express hours, so closures of part of a day are neither shown nor replaced.
+	// The form has no syntax for hours, so closures for part of a day are neither shown nor replaced.
 	isWholeDayOfYear := func(x calendar.Closure) bool { return x.Date.Year() == year && len(x.Hours) == 0 }
 
-	// The form starts from the district's own days or, in a provisional year, from all that are in force, including the
-	// proposed ones. Its own are copied, because the file's lists are edited in place below, while the old days are
-	// still needed for their titles.
+	// Prefill the form with the district's own days or, in a provisional year, with all days including the proposed
+	// holidays. Clone the file's lists, because they are edited in place below, while the old days are still needed for
+	// their titles.
 	closed := slices.Clone(file.Closures)
 	worked := slices.Clone(file.Worked)
 	if inForce.Provisional {
 		closed = inForce.Closures
 		worked = inForce.Worked
-		// Announcing the year drops the days that the common calendar proposes for it. The answers take their place.
+		// Marking the year as announced drops the shared calendar's proposed holidays. The submitted days replace them.
 		file.Announced = append(file.Announced, year)
 	}
 	closed = slices.DeleteFunc(closed, func(x calendar.Closure) bool { return !isWholeDayOfYear(x) })
@@ -130,7 +140,7 @@ func (c *change) editYear() error {
 
 	c.title = c.Tr("Days off of %d", year)
 	c.lead = c.Tr("The shared calendar already has this year's holidays. List only additional days off.")
-	// In an announced year the file has all the holidays, and not just additions to the common calendar.
+	// For an announced year, the file lists all holidays, not just additions to the shared calendar.
 	if slices.Contains(file.Announced, year) {
 		c.lead = c.Tr("Make this match the official announcement. Office hours do not change.")
 	}
@@ -141,33 +151,34 @@ func (c *change) editYear() error {
 	swapped := c.AskLines("worked", c.Tr("Make-up working days"), strings.Join(swaps, "\n")).
 		WithHint(c.Tr("One day on each line, like: %s instead of %s", february(20), february(19)))
 
-	// The answers replace what the file has for the year, except the closures of part of a day. The days off come
-	// first, because readSwaps looks them up.
+	// Replace the file's days for this year, except closures for part of a day. Store the days off first, because
+	// readSwaps looks them up.
 	file.Closures = slices.DeleteFunc(file.Closures, isWholeDayOfYear)
 	file.Closures = append(file.Closures, readClosures(off, year, closed, zone)...)
 	file.Worked = slices.DeleteFunc(file.Worked, func(w calendar.WorkedDay) bool { return w.Date.Year() == year })
 	c.readSwaps(swapped, year, worked)
-	// The answer replaces the proposed holidays, so an empty one would leave the year without any.
+	// Require some days off, because an empty list would replace the proposed holidays and leave the year with none.
 	if inForce.Provisional {
 		off.Required()
 	}
 	return nil
 }
 
-// formatClosures writes one line for each run of days with the same title.
+// formatClosures formats days off as text for a form, which [readClosures] parses back. Consecutive days with the same
+// title share one line, such as "14/02/2027 – 18/02/2027 Lunar New Year". It sorts list in place.
 func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone) string {
 	slices.SortFunc(list, compareClosureDates)
 
 	var lines []string
 	for len(list) > 0 {
 		n := 1
-		// A run is cut at admin.MaxClosedDays, because readClosures refuses a longer period.
+		// Start a new line after admin.MaxClosedDays days, because readClosures rejects a longer period.
 		for n < min(len(list), admin.MaxClosedDays) && list[n].Date == list[n-1].Date+1 && list[n].Title == list[0].Title {
 			n++
 		}
 		days := dateRange(local, list[0].Date, list[n-1].Date)
 
-		// Quote a title that would not be read back as it is, such as one that begins like a date.
+		// Quote a title that would be parsed wrongly, for example because it begins with a date.
 		title := list[0].Title.In(lang)
 		if _, _, words := readDays(days+" "+title, list[0].Date.Year(), local); words != title {
 			title = "«" + title + "»"
@@ -179,9 +190,12 @@ func formatClosures(list []calendar.Closure, lang i18n.Lang, local calendar.Zone
 	return strings.Join(lines, "\n")
 }
 
-// readClosures reads what formatClosures writes. The form shows a title in one language only, so a line with the title
-// of a known closure keeps that closure's other language and its basis. If a line is faulty, it refuses the input, and
-// the result is incomplete.
+// readClosures parses the days off that an administrator has typed for a year, and returns one closure per day. Each
+// line has a date or a date range and then a title, such as "14/02 - 18/02 Lunar New Year". If a line is invalid,
+// readClosures records an error on the input, and the result is incomplete.
+//
+// The known parameter lists the existing closures. A line with the same title as a known closure keeps that closure's
+// translation and legal basis, which the form does not show.
 func readClosures(in *forms.Input, year int, known []calendar.Closure, local calendar.Zone) []calendar.Closure {
 	var list []calendar.Closure
 	for line := range strings.Lines(in.Value()) {
@@ -190,7 +204,7 @@ func readClosures(in *forms.Input, year int, known []calendar.Closure, local cal
 			continue
 		}
 
-		// A line with one date is a period of one day. One that readDays cannot read has no words, and so no title.
+		// A single date is a period of one day. For an unparsable line, words is empty, so hasTitle is false.
 		from, to, words := readDays(line, year, local)
 		to = cmp.Or(to, from)
 		title, hasTitle := i18n.Parse(words)
@@ -206,9 +220,8 @@ func readClosures(in *forms.Input, year int, known []calendar.Closure, local cal
 			closure = known[i]
 		}
 
-		// The file has one closure for each day of the period.
 		for day := from; day <= to; day++ {
-			if hasClosureOn(list, day) { // the input keeps only its first refusal, so the other lines need not be read
+			if hasClosureOn(list, day) { // an input shows only its first error, so skip the remaining lines
 				in.Refuse("%s appears twice.", local.FormatDate(day))
 				return nil
 			}
@@ -219,7 +232,11 @@ func readClosures(in *forms.Input, year int, known []calendar.Closure, local cal
 	return list
 }
 
-// readSwaps adds to the file the days that are worked in exchange for a day off.
+// readSwaps parses the swapped working days that an administrator has typed for a year, and appends them to
+// c.file.Worked. In a swap, the office works on a rest day and gets another day off in exchange. Each line has the form
+// "20/02 instead of 19/02". An invalid line is recorded as an error on the input.
+//
+// The known parameter lists the existing swaps, so that an unchanged swap keeps its title.
 func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay) {
 	for line := range strings.Lines(in.Value()) {
 		line = strings.TrimSpace(line)
@@ -231,12 +248,12 @@ func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay
 		swap := calendar.WorkedDay{Date: day, For: dayOff, Title: i18n.T("Worked by swap")}
 		isSameSwap := func(x calendar.WorkedDay) bool { return x.Date == day && x.For == dayOff }
 		if i := slices.IndexFunc(known, isSameSwap); i >= 0 {
-			swap = known[i] // it keeps its title
+			swap = known[i] // keep the existing title
 		}
 
-		// The day off must be a closure of the file, or a weekday on which the calendar has no hours, such as a holiday
-		// of the common calendar. A weekend must be in the file, or a line with its two dates the wrong way round would
-		// pass.
+		// Check that the second date is a day off. It qualifies if the file lists it as a closure. It also qualifies if
+		// it is a Monday to Friday without office hours, such as a public holiday. An unlisted Saturday or Sunday does
+		// not qualify, because a line with its dates reversed would then be accepted.
 		isListed := hasClosureOn(c.file.Closures, dayOff)
 		isWeekend := dayOff.Weekday() == time.Saturday || dayOff.Weekday() == time.Sunday
 		switch {
@@ -245,15 +262,19 @@ func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay
 		case !isListed && (isWeekend || c.Cal.Hours(dayOff) != nil):
 			in.Refuse("«%s»: the second date must be a day off. Add it to the days off above.", line)
 		}
-		// A refused swap does no harm here: the file is not loaded while an input has a problem.
+		// An invalid swap is appended too. That is harmless, because the file is not applied while any input has an
+		// error.
 		c.file.Worked = append(c.file.Worked, swap)
 	}
 }
 
-// typedDay matches a date, and separately a year that follows it.
+// typedDay is the pattern for a typed date, such as "2027-02-14", "14/2" or "14.2.2027". Its second group captures a
+// trailing year, and its first group captures the rest.
 const typedDay = `(\d{4}-\d{2}-\d{2}|\d{1,2}[/.]\d{1,2})([/.]\d{2,4})?`
 
-// typedDays matches a line that begins with a date, perhaps followed by a few words and another.
+// typedDays returns the pattern for a line in a list of days off. The line has a date, optionally a separator and a
+// second date, and optionally a title. The separator is a dash, or a Vietnamese or English phrase such as "to" or
+// "instead of".
 //
 //i18n:keep vocabulary
 var typedDays = sync.OnceValue(func() *regexp.Regexp {
@@ -264,9 +285,11 @@ var typedDays = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`^` + typedDay + `(?:` + separator + typedDay + `)?` + words + `$`)
 })
 
-// readDays reads the one or two dates with which a line begins, and the words after them. A date without a year is of
-// the given one. second is 0 if there is only one date. All results are zero if the line cannot be read, as when
-// either date is wrong. If the words as a whole are between « and », it returns what is between them.
+// readDays parses a typed line that has one or two dates followed by optional text, such as "14/02 - 18/02 Lunar New
+// Year". The year parameter is the default for dates without a year.
+//
+// It returns the two dates and the text, without any enclosing « and ». The second date is 0 if the line has only one.
+// All results are zero if the line is invalid.
 func readDays(line string, year int, local calendar.Zone) (first, second calendar.Date, words string) {
 	// Groups 1 and 2 are the first date and its year, 3 and 4 the second date and its year, and 5 the words.
 	parts := typedDays().FindStringSubmatch(line)
@@ -274,9 +297,9 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 		return 0, 0, ""
 	}
 
-	// The typed text is tried first, because it may be a whole date. A day and a month alone need the year added.
-	// The second attempt keeps itsYear so that it fails if a year was typed. Otherwise the invalid "29/02/2027" could
-	// be read as 29 February of the given year.
+	// First try the text as it was typed, because it may be a complete date. Then try it with the default year
+	// appended. Keep itsYear in the second attempt, so that the attempt fails if a year was typed. Otherwise the
+	// invalid "29/02/2027" could be read as 29 February of the default year.
 	parse := func(day, itsYear string) (calendar.Date, bool) {
 		if d, ok := local.ParseDate(day + itsYear); ok {
 			return d, true
@@ -292,18 +315,19 @@ func readDays(line string, year int, local calendar.Zone) (first, second calenda
 	}
 
 	words = strings.TrimSpace(parts[5])
-	if strayDate.MatchString(words) { // that date would be lost in the title
+	if strayDate.MatchString(words) { // a further date would be mistaken for part of the title
 		return 0, 0, ""
 	}
-	// formatClosures quotes a title that would otherwise be misread, or be refused by the test above.
+	// Remove the quotes that formatClosures puts around a title that would otherwise be misread or rejected.
 	if strings.HasPrefix(words, "«") && strings.HasSuffix(words, "»") {
 		words = words[len("«") : len(words)-len("»")]
 	}
 	return first, second, words
 }
 
-// strayDate matches words that begin like another date of the period: "và 05/02 Tết". In "Quốc khánh 2/9"
-// the date is part of the name.
+// strayDate matches a holiday's title that begins with another date, such as "và 05/02 Tết" ("and 05/02 Tết"). Such a
+// line is rejected, because the extra date would not become a day off. A later date, as in "Quốc khánh 2/9", is part of
+// the name and does not match.
 //
 //i18n:keep vocabulary
 var strayDate = regexp.MustCompile(`^(?i:và|and|&|\+|[-–—]|tới|until)?\s*(\d{1,2}[/.]|\d{4}-\d{2}-)\d`)

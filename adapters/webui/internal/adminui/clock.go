@@ -11,14 +11,17 @@ import (
 	"github.com/motcua/motcua/engine/calendar/timetext"
 )
 
-// clockPage asks an administrator for the date and time while the engine doubts the clock.
+// clockPage is the template data for the page on which an administrator confirms the date and time. The engine needs
+// this confirmation after a suspicious jump of the system clock. Typed is the time that the user entered, if the form
+// is being shown again.
 type clockPage struct {
 	ui.Layout
 	Typed  string
 	Notice *ui.Banner
 }
 
-// ShowClock asks an administrator to confirm the system clock, if it is in doubt.
+// ShowClock serves the form on which an administrator confirms the date and time. The engine needs this confirmation
+// after a suspicious jump of the system clock. If the engine trusts the clock, ShowClock redirects to the home page.
 func ShowClock(req *ui.Request) error {
 	if err := req.Client.InDistrict("").Can(req.Ctx(), auth.OpClockConfirm, ""); err != nil {
 		return err
@@ -31,11 +34,13 @@ func ShowClock(req *ui.Request) error {
 
 func renderClock(req *ui.Request, status int, notice *ui.Banner) error {
 	p := clockPage{req.NewLayout(req.Tr("Confirm the date and time"), ""), req.R.PostForm.Get("now"), notice}
-	p.MayConfirmClock = false // this is the page
+	p.MayConfirmClock = false // hide the header's link to this page
 	return req.Render(status, "adminui/clock.html", p)
 }
 
-// ConfirmClock records that the system clock is right, or shows the form again if the posted time is refused.
+// ConfirmClock handles the form on which an administrator enters the current time, after a suspicious jump of the
+// system clock. If the entered time matches the system clock, the engine trusts the clock again. Otherwise the form is
+// shown again with the error.
 func ConfirmClock(req *ui.Request) error {
 	if err := forms.Parse(req); err != nil {
 		return err

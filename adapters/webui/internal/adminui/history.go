@@ -14,17 +14,19 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// history is what waits to be changed in a district, and what was, the latest first.
+// history is the template data for a district's list of configuration changes. Plans holds the changes that are
+// scheduled for a later date. Past holds the changes that have been made, newest first.
 type history struct {
 	Plans, Past []historyRow
-	OlderURL    string // "" if there is no more
+	OlderURL    string // the next page of Past, or "" if there are no older changes
 }
 
-// historyRow is what one person did at one time. More is folded.
+// historyRow describes the configuration changes that one person made or scheduled at one time. Lines holds the first
+// few descriptions. More holds the rest, which are collapsed by default.
 type historyRow struct {
 	When, Author string
 	Lines, More  []string
-	CancelURL    string // of a plan, if the user may cancel it
+	CancelURL    string // set for a scheduled change that the user may cancel
 }
 
 func newHistoryRow(when, author string, lines []string) historyRow {
@@ -35,8 +37,11 @@ func newHistoryRow(when, author string, lines []string) historyRow {
 	return historyRow{When: when, Author: author, Lines: shown, More: lines[len(shown):]}
 }
 
-// history returns the plans, and at most n rows of the past before a position, or the latest for 0.
-// It leaves out the daily lists that releases up to 0.4.0 recorded, which would bury the rest.
+// history returns the district's scheduled configuration changes, and one page of its past changes, newest first. The
+// page has at most n rows.
+//
+// The before parameter selects the page, and 0 means the newest page. Any other value is a position in the district's
+// configuration log, and only changes before that position are listed.
 func (a *Administration) history(n int, before int64) (history, error) {
 	doc, err := admin.For(a.Client).DistrictHistory(a.Ctx())
 	if err != nil {
@@ -47,16 +52,20 @@ func (a *Administration) history(n int, before int64) (history, error) {
 	mayCancel := a.Can(auth.OpDistrictLoad, a.district.District)
 	for _, plan := range doc.Plans {
 		row := newHistoryRow(a.Cal.Zone().FormatDate(plan.On), plan.Author(a.Lang), plan.Changes)
-		// The history is not for administrators alone, but only they may cancel a plan. A plan without an id is an
-		// adoption, which CancelPlan does not accept.
-		isOwn := !strings.ContainsAny(plan.By, ": ") // neither "district:officer" nor "command line"
+		// Offer to cancel a scheduled change (a plan) only to administrators. A plan without an ID is the scheduled
+		// adoption of a procedure, which CancelPlan does not accept.
+		//
+		// If a province manages the district, the district's administrator may cancel only plans made by the district's
+		// own officers. For such a plan, plan.By is a plain officer ID, and not "district:officer" or "command line".
+		isOwn := !strings.ContainsAny(plan.By, ": ")
 		if mayCancel && plan.ID != "" && (isOwn || !a.managesOnlyStaff()) {
 			row.CancelURL = a.url("/admin/cancellation", "plan", plan.ID)
 		}
 		result.Plans = append(result.Plans, row)
 	}
 
-	// The changes come oldest first, so the rows are taken from the end.
+	// The changes are sorted oldest first, so take the rows from the end. Skip records of the kind "list". Releases up
+	// to 0.4.0 wrote one for each daily import of cases from another system, so they would swamp the other changes.
 	remaining := slices.DeleteFunc(doc.Changes, func(ch adminview.ConfigLogChange) bool {
 		isOnNewerPage := before > 0 && ch.Position >= before
 		return ch.Kind == "list" || isOnNewerPage
@@ -65,7 +74,7 @@ func (a *Administration) history(n int, before int64) (history, error) {
 		last := remaining[len(remaining)-1]
 		var lines []string
 		remaining, lines = cutLastEdit(remaining)
-		if len(lines) > 0 { // a change has no lines if there is nothing in it to tell a clerk
+		if len(lines) > 0 { // some changes have no description, because they mean nothing to staff
 			row := newHistoryRow(view.FormatTime(last.At, doc.Zone), last.Author(a.Lang), lines)
 			result.Past = append(result.Past, row)
 		}
@@ -78,8 +87,9 @@ func (a *Administration) history(n int, before int64) (history, error) {
 	return result, nil
 }
 
-// cutLastEdit cuts off the changes at the end that one person made at one time, and returns their lines.
-// changes must not be empty.
+// cutLastEdit removes the most recent edit from a list of configuration changes, which must be non-empty and sorted
+// oldest first. An edit is a run of changes with the same author and time. cutLastEdit returns the remaining changes,
+// and the lines of text that describe the edit.
 func cutLastEdit(changes []adminview.ConfigLogChange) (earlier []adminview.ConfigLogChange, lines []string) {
 	last := changes[len(changes)-1]
 	start := len(changes) - 1
@@ -99,9 +109,11 @@ type historyPage struct {
 	History history
 }
 
-// ShowHistory shows everybody in a district what its administrators have done.
+// ShowHistory serves /history, which lists a district's past and scheduled configuration changes. All of the district's
+// staff may read it.
 func (a *Administration) ShowHistory() error {
-	before, _ := strconv.ParseInt(a.R.URL.Query().Get("before"), 10, 64) // anything else is the latest
+	// A missing or invalid value selects the newest page.
+	before, _ := strconv.ParseInt(a.R.URL.Query().Get("before"), 10, 64)
 	rows, err := a.history(50, before)
 	if err != nil {
 		return err
@@ -114,7 +126,8 @@ func (a *Administration) ShowHistory() error {
 	})
 }
 
-// CancelPlan cancels the planned change that the URL names.
+// CancelPlan cancels a configuration change that is scheduled for a later date, and redirects to /admin. The query
+// parameter "plan" identifies the change.
 func (a *Administration) CancelPlan() error {
 	if err := admin.For(a.Client).CancelPlan(a.Ctx(), a.R.URL.Query().Get("plan")); err != nil {
 		return err

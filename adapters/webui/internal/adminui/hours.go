@@ -11,19 +11,21 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// daysOfWeek are in the order of the working week.
+// daysOfWeek lists the days in display order, starting on Monday.
 var daysOfWeek = []time.Weekday{
 	time.Monday, time.Tuesday, time.Wednesday, time.Thursday, time.Friday, time.Saturday, time.Sunday,
 }
 
-// editHours takes the hours of each day of the week. The form cannot express a season, so those hours stay as they are.
+// editHours implements the form that sets the office hours for each day of the week, and stores them in c.file. Hours
+// that apply only in one season of the year are kept unchanged, because the form has no inputs for them.
 func (c *change) editHours() error {
 	c.title = c.Tr("Office hours")
 	c.lead = c.Tr("Write the hours like 07:30-11:30, 13:30-17:00, and leave a closed day empty. The due dates of open cases are recalculated.")
 	c.lead += " " + c.Tr("The new hours apply from tomorrow, or from the date that you choose. Earlier days keep their hours.")
 
 	inForce := c.Cal.Data()
-	// Sessions are the hours of the working days, and Counter those in which the counter opens on a weekly day of rest.
+	// Sessions holds the hours of working days. Counter holds the hours in which the counter opens on a weekly rest
+	// day.
 	yearRound, seasonal := splitSeasons(slices.Concat(inForce.Sessions, inForce.Counter))
 	if len(seasonal) > 0 {
 		c.lead += " " + c.Tr("Some seasons have hours of their own, which only the district file can change.")
@@ -42,20 +44,23 @@ func (c *change) editHours() error {
 	monday := c.All[0]
 	c.askDate()
 
-	// A district without sessions of its own follows its calendar. An untouched form must not end that.
+	// Leave the file alone if nothing was edited. A district without hours of its own inherits those of the shared
+	// calendar, and storing a copy would end that.
 	if !isChanged {
 		return nil
 	}
-	c.file.Sessions = slices.Concat(seasonal, answered) // the first item that matches a date applies
+	// Put seasonal hours first, because the first matching item applies.
+	c.file.Sessions = slices.Concat(seasonal, answered)
 
-	// A file that names no working day gets the hours of its calendar, which is not what an emptied form says.
+	// Reject a form in which all working days are empty. The district would then inherit the shared calendar's hours,
+	// which is not what the user entered.
 	if daysOf(c.file.Sessions)&daysOf(inForce.Sessions) == 0 {
 		monday.Refuse("Give the hours of at least one working day.")
 	}
 	return nil
 }
 
-// splitSeasons divides sessions into those of the whole year and those of a season.
+// splitSeasons divides a list of office hours into those that apply all year and those that apply only in one season.
 func splitSeasons(all []calendar.Sessions) (yearRound, seasonal []calendar.Sessions) {
 	for _, sessions := range all {
 		if sessions.Season == (calendar.Season{}) {
@@ -67,7 +72,8 @@ func splitSeasons(all []calendar.Sessions) (yearRound, seasonal []calendar.Sessi
 	return yearRound, seasonal
 }
 
-// hoursOf returns the hours of the first item that names a day of the week, or nil.
+// hoursOf returns the office hours for a day of the week, from the first item in list that includes the day. It returns
+// nil if no item includes the day.
 func hoursOf(list []calendar.Sessions, day time.Weekday) []calendar.Session {
 	for _, sessions := range list {
 		if sessions.Days.Has(day) {
@@ -77,7 +83,7 @@ func hoursOf(list []calendar.Sessions, day time.Weekday) []calendar.Session {
 	return nil
 }
 
-// daysOf returns the days of the week that any of the items names.
+// daysOf returns the set of all days of the week that appear in a list of office hours.
 func daysOf(list []calendar.Sessions) (days calendar.Weekdays) {
 	for _, sessions := range list {
 		days |= sessions.Days
@@ -85,8 +91,9 @@ func daysOf(list []calendar.Sessions) (days calendar.Weekdays) {
 	return days
 }
 
-// withHours adds a day of the week to the item that has the same hours, or else as a new item. A day without hours is
-// closed, and gets no item.
+// withHours adds one day's office hours to a weekly schedule, and returns the updated schedule. Each element of the
+// schedule holds a set of days that have the same hours. If an element already has the given hours, the day is added to
+// it in place. Empty hours mean that the office is closed, so nothing is added.
 func withHours(list []calendar.Sessions, day time.Weekday, hours []calendar.Session) []calendar.Sessions {
 	if len(hours) == 0 {
 		return list
@@ -101,7 +108,7 @@ func withHours(list []calendar.Sessions, day time.Weekday, hours []calendar.Sess
 	return append(list, calendar.Sessions{Days: 1 << day, Hours: hours})
 }
 
-// weekdayNames lists some days of the week by name.
+// weekdayNames formats a set of days in the request's language, such as "Monday, Tuesday".
 func weekdayNames(req *ui.Request, days calendar.Weekdays) string {
 	var names []string
 	for _, day := range daysOfWeek {
@@ -112,7 +119,8 @@ func weekdayNames(req *ui.Request, days calendar.Weekdays) string {
 	return strings.Join(names, ", ")
 }
 
-// hoursRow shows the working hours that apply outside any season, and leads to their form.
+// hoursRow returns the row "Office hours" of the main administration page, with a link to edit the hours. It omits
+// hours that apply only in one season.
 func (a *Administration) hoursRow() adminRow {
 	yearRound, _ := splitSeasons(a.Cal.Data().Sessions)
 	var hours []string

@@ -22,22 +22,28 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// membersPage takes the workbook of a province, and offers to invite the first administrators of its districts.
+// membersPage is the template data for the page on which a province sets up the districts that it oversees (its
+// members). The province's administrator uploads a spreadsheet of the districts and their staff. The page also offers
+// to invite each district's administrators to set a password.
 type membersPage struct {
 	adminLayout
 	memberSurvey
 	Action, BlankURL, SlipsURL string
-	Result                     *catalogue.EffectPart // set if a workbook has just been loaded
+	Result                     *catalogue.EffectPart // set if a spreadsheet has just been imported
 }
 
-// memberSurvey says how many districts a province has, and which of them cannot invite their own staff yet.
+// memberSurvey summarises the districts that a province oversees (its members). It counts the districts and their
+// officers. It also lists the districts that cannot invite their own staff yet, because no administrator there can sign
+// in.
 type memberSurvey struct {
 	Districts, Officers int
-	// Waiting are the districts in which no administrator has a password, and Unmanaged those that have none.
+	// Waiting lists the districts whose administrators all lack a password. Unmanaged lists the districts that have no
+	// administrator.
 	Waiting, Unmanaged []uninvitedDistrict
 }
 
-// uninvitedDistrict is a district with a link to its administration.
+// uninvitedDistrict is a district in which no administrator has set a password yet. Nobody there can invite the staff,
+// so the province must issue the first invitations. The embedded link leads to the district's administration page.
 type uninvitedDistrict struct {
 	link
 	id             string
@@ -52,7 +58,8 @@ func (a *Administration) memberSection() adminSection {
 	}
 }
 
-// ShowMembers shows the page on which a province uploads the workbook of its members.
+// ShowMembers serves the page on which a province's administrator uploads a spreadsheet of its districts and their
+// staff.
 func (a *Administration) ShowMembers() error { return a.renderMembers(http.StatusOK, nil, nil) }
 
 func (a *Administration) renderMembers(status int, notice *ui.Banner, result *catalogue.EffectPart) error {
@@ -73,7 +80,9 @@ func (a *Administration) renderMembers(status int, notice *ui.Banner, result *ca
 	return a.Render(status, "adminui/members.html", page)
 }
 
-// surveyMembers looks at those districts of the province that the user administers.
+// surveyMembers counts the districts and officers of the current province, and finds the districts in which no
+// administrator has a password yet. It covers only the districts that the user may administer. It returns
+// [ui.ErrNoPage] if the current district is not a province.
 func (a *Administration) surveyMembers() (survey memberSurvey, err error) {
 	if a.file.Wards == nil {
 		return survey, ui.ErrNoPage
@@ -97,6 +106,9 @@ func (a *Administration) surveyMembers() (survey memberSurvey, err error) {
 	return survey, nil
 }
 
+// addToSurvey adds one district and its officers to a province's survey of its districts. The survey also notes
+// districts in which no administrator can sign in. The district goes in survey.Unmanaged if it has no administrator,
+// and in survey.Waiting if none of its administrators has a password.
 func (a *Administration) addToSurvey(survey *memberSurvey, id string, roster signin.Roster) error {
 	survey.Districts++
 	survey.Officers += len(roster.Organisation.People())
@@ -128,7 +140,8 @@ func (a *Administration) addToSurvey(survey *memberSurvey, id string, roster sig
 	return nil
 }
 
-// LoadMembers loads the uploaded workbook, and shows the outcome above the form.
+// LoadMembers imports an uploaded spreadsheet that lists a province's districts and their staff, and so creates or
+// updates those districts. It then shows the upload page again, with the result or the errors.
 func (a *Administration) LoadMembers() error {
 	files, err := a.uploadedSheets()
 	if err != nil {
@@ -149,7 +162,7 @@ func (a *Administration) LoadMembers() error {
 		changed := slices.DeleteFunc(result.Districts, func(d admin.DistrictEffect) bool { return d.Records == 0 })
 		text := a.Tr("The workbook is loaded: %d {district was|districts were} added or changed.", len(changed))
 		return a.renderMembers(http.StatusOK, &ui.Banner{Text: text, Lines: notes.Lines(a.Lang)}, part)
-	case len(result.Districts) > 0: // the error page would not say how far the load has come
+	case len(result.Districts) > 0: // report the partial progress, which the error page would not show
 		a.LogFailure("a workbook was interrupted", err)
 		text := a.Tr("The load stopped after %d {district|districts}. Upload the same workbook again to load the rest.",
 			len(result.Districts))
@@ -163,7 +176,8 @@ func (a *Administration) LoadMembers() error {
 	return err
 }
 
-// uploadedSheets returns the files of the form.
+// uploadedSheets returns the files that were uploaded in the form field "workbook". These are either one spreadsheet or
+// its two sheets as CSV files. It returns an error if no file was uploaded.
 func (a *Administration) uploadedSheets() (files []source.File, err error) {
 	if err := forms.ParseUpload(a.Request); err != nil {
 		return nil, err
@@ -186,7 +200,8 @@ func (a *Administration) uploadedSheets() (files []source.File, err error) {
 	return files, nil
 }
 
-// DownloadBlankBook sends the workbook in which a province lists its members and their staff.
+// DownloadBlankBook sends an Excel template in which a province can list its districts and their staff for import. It
+// returns [ui.ErrNoPage] if the current district is not a province.
 func (a *Administration) DownloadBlankBook() error {
 	if a.file.Wards == nil {
 		return ui.ErrNoPage
@@ -196,14 +211,17 @@ func (a *Administration) DownloadBlankBook() error {
 	return memberimport.WriteBlank(a.W, a.file.Wards, a.Lang)
 }
 
-// InviteAdministrators prints a slip for each administrator of the districts that are waiting.
+// InviteAdministrators lets a province invite the administrators of the districts that it oversees. It covers only
+// districts in which no administrator has a password yet. Each of their administrators gets an invitation to set a
+// password, and the response shows the invitations for printing.
 func (a *Administration) InviteAdministrators() error {
 	survey, err := a.surveyMembers()
 	if err != nil {
 		return err
 	}
 
-	a.W.Header().Set("Cache-Control", "no-store") // printSlips sets it too late if progress is shown
+	// Set the header now, because showing progress sends the headers before printSlips runs.
+	a.W.Header().Set("Cache-Control", "no-store")
 	report := a.ShowProgress(a.Tr("Invitations"))
 	var all []invitationSlip
 	for i, district := range survey.Waiting {
@@ -215,7 +233,7 @@ func (a *Administration) InviteAdministrators() error {
 		report(i+1, len(survey.Waiting))
 	}
 
-	if all == nil { // they have set their passwords since the page was shown
+	if all == nil { // nobody is left to invite, for example because passwords were set since the page was shown
 		return a.ShowMembers()
 	}
 	return a.printSlips(all)

@@ -6,8 +6,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// describeProvince makes an overview begin with a province's districts and what they run. Its own office, which has few
-// officers and usually no cases, comes second.
+// describeProvince rearranges the main administration page for a province, which is a district that oversees other
+// districts. The first column shows the overseen districts, their procedures and the calendar. The cards about the
+// province's own office move to the second column, because that office has few officers and usually no cases.
 func (a *Administration) describeProvince(page *adminPage, districts []view.Choice) error {
 	runs, err := a.proceduresOfProvince(districts)
 	if err != nil {
@@ -30,7 +31,9 @@ func (a *Administration) describeProvince(page *adminPage, districts []view.Choi
 	return nil
 }
 
-// proceduresOfProvince returns what the province or any of its districts runs, in the versions that most of them do.
+// proceduresOfProvince lists the procedures in force in a province, for its administration page. It covers the
+// province's own office and the given districts, which the province oversees. Each procedure appears once, in its most
+// widely used version. The order is unspecified.
 func (a *Administration) proceduresOfProvince(districts []view.Choice) (runs []view.DistrictProcedure, err error) {
 	catalogue, err := a.Request.Client.Procedures(a.Ctx())
 	if err != nil {

@@ -7,15 +7,22 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 )
 
-// staffChanges are those of [changes] that a member's own administrator can make.
+// staffChanges lists the forms in [changes] that a district's own administrator may use when a province manages the
+// district's other settings.
 var staffChanges = []string{"officer", "departure", "absence", "unit", "merger", "file"}
 
-// managesOnlyStaff reports whether the district is a member of a province that the user does not administer.
+// managesOnlyStaff reports whether the user may change only the district's staff and units. This is so if the district
+// is a member of a province, which decides its calendar and procedures, and the user does not administer that province.
 func (a *Administration) managesOnlyStaff() bool {
 	return a.district.IsMember && !a.Can(auth.OpDistrictLoad, a.district.Province)
 }
 
-// isLeftToProvince reports whether a name is that of one of [changes] which the user cannot make in this district.
+// isLeftToProvince reports whether a configuration form is closed to the user because the district's province decides
+// that setting. The name is a key of [changes], such as "hours".
+//
+// This applies only to a member district, which follows its province's shared configuration (the standard). The
+// district's own administrator may use just the forms in staffChanges. The province's administrator may use all of the
+// district's forms except "year", because a year's holidays are part of the standard.
 func (a *Administration) isLeftToProvince(name string) bool {
 	if !a.district.IsMember || changes[name] == nil || slices.Contains(staffChanges, name) {
 		return false
@@ -24,7 +31,9 @@ func (a *Administration) isLeftToProvince(name string) bool {
 	return isOfStandard || a.managesOnlyStaff()
 }
 
-// leaveToProvince returns the sections of a member without the links that are left to its province, and says so.
+// leaveToProvince adapts the main administration page if the district's province decides some of its settings, such as
+// the office hours. It removes the links to forms that the user cannot use. It also adds a first card, which explains
+// what the province decides. It modifies the given cards in place, and returns the new list.
 func (a *Administration) leaveToProvince(sections []adminSection) []adminSection {
 	isLeft := func(action link) bool {
 		address, _, _ := strings.Cut(action.URL, "?")
@@ -42,7 +51,8 @@ func (a *Administration) leaveToProvince(sections []adminSection) []adminSection
 	return slices.Insert(sections, 0, adminSection{Title: a.Tr("The province's standard"), Rows: []adminRow{note}})
 }
 
-// isStandardUnit reports whether the province has given a unit to the district.
+// isStandardUnit reports whether a unit is one of the standard units that the province prescribes for all its member
+// districts.
 func (a *Administration) isStandardUnit(id string) bool {
 	return slices.Contains(a.district.StandardUnits, id)
 }

@@ -23,78 +23,87 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// setup is the change that makes the first district out of nothing. The form holds all that was
-// entered, so nothing is stored before the end.
+// setup holds the state of one request to the set-up form, which creates the first district of a new installation.
+// Every submission carries all the answers so far, so nothing is stored until the user presses Finish.
 type setup struct {
 	*change
 	page  setupPage
 	staff []staffMember
-	// link and attempt are those of [signin.Setup].
+	// link is the secret from the set-up URL, and attempt is an idempotency key. See [signin.Setup].
 	link, attempt string
 }
 
+// setupPage is the template data for the form that sets up the first district.
 type setupPage struct {
 	ui.Layout
 	Notice             *ui.Banner
 	Action             string
 	Ward, Code, Pasted *forms.Input
 	Hours, Saturday    *forms.Input
-	Contact            []*forms.Input // of the desk
+	Contact            []*forms.Input // the front desk's telephone, address and e-mail
 	Staff              []staffMember
-	Skipped            forms.DiagnosticList[string] // pasted rows that were not understood
-	Repeated           forms.DiagnosticList[string] // the names in pasted rows that were taken only once
+	Skipped            forms.DiagnosticList[string] // pasted rows that could not be parsed
+	Repeated           forms.DiagnosticList[string] // names from duplicate pasted rows, which were added only once
 	Units              []setupUnit
 	Chair              *forms.Input
 	Procedures         *forms.Input
-	// Common are the procedures that are shown at once, and Rest the folded ones.
+	// Common lists the procedures that are visible at first. Rest lists those in a collapsed section.
 	Common, Rest  []view.Choice
 	Roles         []*forms.Input
 	Administrator *forms.Input
-	Warnings      []string // they have been shown, so they hold up no further Finish
+	Warnings      []string // shown once; pressing Finish again accepts them
 }
 
-// staffMember is a row of the staff list, with what the set-up has made of it.
+// staffMember is a row of the staff list in the set-up form, together with the login, the unit id and the messages that
+// were derived from the row.
 type staffMember struct {
 	staffRow
 	Login, Remark string
-	// NameProblem and EmailProblem say why a cell cannot stay as it is.
+	// NameProblem and EmailProblem are validation errors for the two cells, or "".
 	NameProblem, EmailProblem string
-	unit                      string // the id
+	unit                      string // the id of the member's unit
 }
 
-// setupUnit is a unit that the staff list names.
+// setupUnit is a row in the set-up form's table of units. The units are taken from the staff list that the user pasted.
 type setupUnit struct {
 	Title string
 	Size  int
 	Head  *forms.Input
-	// Likely is the unit that this one seems to abbreviate, if any, and Others are the rest. The values merge the two.
+	// Likely and Others together list the other units, so that the user can merge this unit into one of them. Likely
+	// holds the probable duplicates: the units whose titles this unit's title seems to abbreviate. Each Value has the
+	// format that mergeUnits reads.
 	Likely, Others []view.Choice
 }
 
-// Number returns the number of the row with index i.
+// Number converts a zero-based row index to the row number that the page displays.
 func (setupPage) Number(i int) int { return i + 1 }
 
-// post returns the member as an answer of [change.fillRoles].
+// post returns the form value that selects this member for a role: the unit id and the login, separated by a space.
+// [change.fillRoles] reads such values.
 func (m staffMember) post() string { return m.unit + " " + m.Login }
 
-// setupCalendar is the calendar of a ward that is set up in the browser.
+// setupCalendar names the calendar of holidays for a district that is created with the set-up form.
 const setupCalendar = "vietnam"
 
-// SetUp shows the form of the first run. Once that is complete, it creates the ward and leads its
-// administrator on to choose a password.
+// SetUp serves /setup, the form that creates the first district of a new installation. No user exists yet, so a secret
+// in the URL authorises the request. The district is a ward (a local authority), or a province if the URL has the
+// parameter "province".
+//
+// Once the form is complete, SetUp creates the district and redirects its administrator to choose a password.
 func SetUp(req *ui.Request) error {
 	form := newSetup(req)
 	client, err := req.Access.AuthenticateSetup(req.Ctx(), form.link)
 	if err != nil {
-		// In a double click, the first request has used up the link. The second one gets its result.
+		// After a double click, the first request has already used up the link. Give the second request the same
+		// result.
 		if invitation := req.Access.SetupInvitation(req.Ctx(), form.link, form.attempt); invitation != "" {
 			return form.leadToPassword(invitation)
 		}
 		return err
 	}
 
-	// An anonymous caller gets only seconds to send a body. The link stands for a sign-in, and the staff may be many,
-	// so a request with a body gets longer. Not every connection supports deadlines.
+	// Anonymous callers get only a few seconds to send a body. This caller has a valid link and may be sending a long
+	// staff list, so allow a minute. Ignore the error, because not every connection supports deadlines.
 	if req.R.ContentLength != 0 {
 		_ = http.NewResponseController(req.W).SetReadDeadline(time.Now().Add(time.Minute))
 	}
@@ -117,14 +126,14 @@ func SetUp(req *ui.Request) error {
 		return err
 	}
 
-	// finish redirects if it succeeds. If it refuses, the form is shown again with the reason.
+	// finish redirects on success. If it rejects the input, show the form again with the reason.
 	var refused error
 	if form.Posted.Has("finish") {
 		refused = form.finish(administrator)
 		if !forms.IsRefusal(refused) {
 			return refused
 		}
-	} else { // the form is only shown, or another button was pressed, such as the one that adds the pasted rows
+	} else { // a GET, or another button, such as the one that adds pasted rows
 		form.forgiveGaps()
 	}
 
@@ -136,7 +145,9 @@ func SetUp(req *ui.Request) error {
 	return req.Render(status, "adminui/setup.html", form.page)
 }
 
-// newSetup begins a set-up with an empty district file.
+// newSetup returns the initial state of the set-up form, with an empty district configuration. The URL parameter
+// "attempt" is an idempotency key, which lets the server recognise a repeated submission. newSetup generates one if the
+// URL has none yet.
 func newSetup(req *ui.Request) *setup {
 	query := req.R.URL.Query()
 	return &setup{
@@ -149,8 +160,10 @@ func newSetup(req *ui.Request) *setup {
 	}
 }
 
-// askEverything builds the whole form, and the district file from its answers. It returns the id of the
-// administrator, or "". The order matters: the later questions offer the staff and units of the earlier ones.
+// askEverything adds all inputs to the set-up form, and builds the district's configuration in s.file from the
+// submitted values. It returns the id of the officer who will be the administrator, or "" if none is chosen yet.
+//
+// The order of the calls matters, because later inputs offer the staff and units from earlier inputs.
 func (s *setup) askEverything() (administrator string, err error) {
 	s.askWard()
 	s.askHours()
@@ -168,7 +181,7 @@ func (s *setup) askEverything() (administrator string, err error) {
 	return administrator, nil
 }
 
-// askWard asks for the name and the code of the ward.
+// askWard adds the inputs for the new district's name and for the code that begins its case numbers.
 func (s *setup) askWard() {
 	//i18n:keep sample
 	name := s.Ask("ward", "text", s.Tr("Name on receipts"), "").WithHint(s.Tr("Such as: Phường An Hòa")).Required()
@@ -177,7 +190,9 @@ func (s *setup) askWard() {
 	s.page.Code = s.askCode()
 }
 
-// setName gives the district its title, and an id that is made of it.
+// setName sets the new district's title from the name input, and derives the district's id from that title. For
+// example, "Phường An Hòa" gets the id "phuong-an-hoa". A name can be given in two languages, as in "Vietnamese |
+// English", and the id then comes from the first.
 func (s *setup) setName(name *forms.Input) {
 	firstLanguage, _, _ := strings.Cut(name.Value(), "|")
 	id := organisation.Slug(firstLanguage)
@@ -191,19 +206,21 @@ func (s *setup) setName(name *forms.Input) {
 	}
 }
 
-// maxStaff is the most people that a set-up takes.
+// maxStaff is the maximum number of rows in the staff list of the set-up form.
 const maxStaff = 500
 
-// askStaff adds the pasted rows to those that the form has kept, and puts them into the file.
+// askStaff builds the staff list of the set-up form. The list has the rows that are already in the form's table,
+// followed by any rows that the user has just pasted from a spreadsheet. askStaff also adds the listed officers and
+// their units to s.file.
 func (s *setup) askStaff() {
 	in := s.Ask("pasted", "long", s.Tr("Paste from a spreadsheet"), "")
 	in.WithHint(s.Tr("Columns: name, unit, post and, for notifications, e-mail. If you copy the headings too, the columns can be in any order."))
-	in.Values = nil // the pasted rows move into the table
+	in.Values = nil // clear the text area, because its rows move into the table
 
 	rows := s.keptRows()
 	pasted, skipped := parseStaff(s.Posted.Get("pasted"))
-	// Two equal rows in one paste may be namesakes, so the user is told that only one was taken. A row that the table
-	// already has is dropped silently, so that a sheet can be pasted again with additions.
+	// Two identical rows in one paste may be two people with the same name, so tell the user that only one was added.
+	// Silently skip a row that is already in the table, so that the user can paste an extended sheet again.
 	var repeated []string
 	isSeen := map[staffRow]bool{}
 	for _, row := range pasted {
@@ -234,7 +251,8 @@ func (s *setup) askStaff() {
 	s.page.Staff = s.staff
 }
 
-// keptRows returns the rows of the form's table as the user has edited them, without one that they have removed.
+// keptRows returns the rows of the staff table as the user submitted them. If the user pressed a row's Remove button,
+// that row is left out.
 func (s *setup) keptRows() (rows []staffRow) {
 	for i := range s.Posted["staff.name"] {
 		cell := func(column string) string {
@@ -250,12 +268,13 @@ func (s *setup) keptRows() (rows []staffRow) {
 	return rows
 }
 
-// mergeUnits gives the rows of one unit the title of another, if the user has asked for that. The answers for roles
-// that name the first unit then name the second.
+// mergeUnits handles the button that merges one unit of the staff list into another, as when a unit's name was spelt in
+// two ways. It changes the unit in the affected rows. It also rewrites the values in s.Posted that give a role to the
+// old unit. It does nothing if no merge was requested.
 func (s *setup) mergeUnits(rows []staffRow) {
-	// A button that merges sends the id of the first unit and the title of the second, with a space between.
+	// The button's value is the id of the old unit, a space, and the title of the unit that remains.
 	fromID, toTitle, ok := strings.Cut(s.Posted.Get("merge"), " ")
-	if !ok { // no such button was pressed
+	if !ok {
 		return
 	}
 
@@ -265,9 +284,9 @@ func (s *setup) mergeUnits(rows []staffRow) {
 		}
 	}
 
-	// The answer for a role is a unit's id, which an officer's id may follow after a space. The hidden input with the
-	// value that was shown (forms.WasPrefix) is rewritten too. Otherwise the two would differ, and Ask would take an
-	// untouched suggestion for the user's own choice, instead of replacing it with the suggestion for the merged staff.
+	// Update the menus that assign roles. A menu's value is a unit id, optionally followed by a space and an officer
+	// id. Each menu also has a hidden input (forms.WasPrefix) that records what the menu showed. Update that too, or
+	// else an untouched suggestion would look like the user's own choice.
 	for name, values := range s.Posted {
 		isRoleAnswer := strings.HasPrefix(strings.TrimPrefix(name, forms.WasPrefix), "role.")
 		unit, _, _ := strings.Cut(values[0], " ")
@@ -277,7 +296,8 @@ func (s *setup) mergeUnits(rows []staffRow) {
 	}
 }
 
-// checkCells marks the cells for which the district's file would be refused.
+// checkCells validates the name and the e-mail address in each row of the staff list, and sets the row's NameProblem
+// and EmailProblem.
 func (s *setup) checkCells() {
 	diags := source.District("", setupFile(s.file).Text).Diagnostics()
 	for i := range s.staff {
@@ -291,12 +311,14 @@ func (s *setup) checkCells() {
 	}
 }
 
-// unitTitle returns the title of the unit that a cell names.
+// unitTitle converts the unit cell of a staff row to a unit title. An empty cell becomes "Office". A "|" becomes "/",
+// because "|" separates the two languages of a title.
 func (s *setup) unitTitle(cell string) string {
 	return cmp.Or(strings.ReplaceAll(cell, "|", "/"), s.Tr("Office"))
 }
 
-// unitID returns the id of the unit that a cell names.
+// unitID derives a unit id from the unit's name, as written in a row of the staff list. The set-up reserves two ids for
+// units that it may create itself. If the derived id is one of those, unitID appends "-2".
 func (s *setup) unitID(cell string) string {
 	id := cmp.Or(organisation.Slug(s.unitTitle(cell)), "unit")
 	if id == ui.OutsideUnit || id == committeeUnit {
@@ -305,7 +327,9 @@ func (s *setup) unitID(cell string) string {
 	return id
 }
 
-// addMember puts a row into the file. Namesakes are different people, unless they have the same e-mail address.
+// addMember adds one row of the staff list to s.staff and to the district's configuration. It creates the row's unit if
+// necessary, and generates a login from the name. Rows with the same name count as different people, unless they also
+// have the same non-empty e-mail address.
 func (s *setup) addMember(row staffRow) {
 	member := staffMember{staffRow: row, unit: s.unitID(row.Unit)}
 	if s.file.Unit(member.unit) == nil {
@@ -331,7 +355,9 @@ func (s *setup) addMember(row staffRow) {
 	s.staff = append(s.staff, member)
 }
 
-// people returns the staff of a unit as choices, or all staff for "". likely is the first whose post matches, or "".
+// people returns the staff of one unit as options for a menu, or all the staff if unit is "". The post parameter is a
+// pattern for job titles. The result named likely is the login of the first person who matches it, or "" if nobody
+// does. The menu uses that person as its default.
 func (s *setup) people(unit string, post *regexp.Regexp) (choices []view.Choice, likely string) {
 	for _, member := range s.staff {
 		if unit != "" && member.unit != unit {
@@ -349,7 +375,8 @@ func (s *setup) people(unit string, post *regexp.Regexp) (choices []view.Choice,
 	return choices, likely
 }
 
-// askUnits asks who heads each unit, and offers to merge it into another.
+// askUnits builds the set-up form's table of units. Each row has a menu to choose the unit's head, and buttons to merge
+// the unit into another unit.
 func (s *setup) askUnits() {
 	for i := range s.file.Units {
 		unit := &s.file.Units[i]
@@ -363,8 +390,8 @@ func (s *setup) askUnits() {
 				continue
 			}
 			merge := view.Choice{Value: unit.ID + " " + other.Title.VI, Title: other.Title.VI}
-			// A title that abbreviates another probably names the same unit, so that merge is offered as likely. A
-			// merge keeps the other unit's title, so the likely one must not lead to a shorter title.
+			// If this title abbreviates the other title, both probably name the same unit, so suggest merging them. A
+			// merge keeps the other title, so do not suggest it if that title is shorter.
 			if len(merge.Title) >= len(row.Title) && organisation.Abbreviates(row.Title, merge.Title) {
 				row.Likely = append(row.Likely, merge)
 			} else {
@@ -375,10 +402,12 @@ func (s *setup) askUnits() {
 	}
 }
 
-// noChair is the answer of a ward whose chair does not use motcua. No login has a space.
+// noChair is the menu value which says that the district's chair is not in the staff list. It cannot clash with a
+// login, because logins contain no spaces.
 const noChair = "no chair"
 
-// askChair asks who the chair is. A ward must answer, because the chair oversees all units.
+// askChair adds the menu for choosing the chair, who leads the district. The chosen officer becomes the head of the top
+// unit, and so oversees all units. The user must answer, but can choose "Not in this list".
 func (s *setup) askChair() {
 	choices, likely := s.people("", chairPost)
 	choices = append(choices, view.Choice{Value: noChair, Title: s.Tr("Not in this list")})
@@ -388,7 +417,8 @@ func (s *setup) askChair() {
 	}
 }
 
-// askAdministrator asks who of the staff the user is, and returns their id, or "".
+// askAdministrator adds the menu in which the person doing the set-up picks themselves from the staff list. It gives
+// that officer the administrator role, and returns the officer's id, or "" if nobody is chosen yet.
 func (s *setup) askAdministrator() string {
 	all, _ := s.people("", chairPost)
 	in := s.Choose("administrator", s.Tr("Who are you?"), "", "", all).Required()
@@ -399,7 +429,8 @@ func (s *setup) askAdministrator() string {
 	return in.Value()
 }
 
-// commonProcedures are offered before the others.
+// commonProcedures lists the procedures that the set-up form always shows. Other procedures are in a collapsed section
+// unless they are ticked.
 var commonProcedures = []string{
 	"certified-copy",
 	"certified-signature",
@@ -409,7 +440,8 @@ var commonProcedures = []string{
 	"house-construction-permit",
 }
 
-// askProcedures asks which procedures the ward runs and, once there is staff, who has each of their roles.
+// askProcedures adds the check boxes that select which procedures the new district will run. If the staff list is not
+// empty, it also adds the menus that say who performs each role of the selected procedures.
 func (s *setup) askProcedures() error {
 	ticked, added, err := s.tickProcedures()
 	if err != nil {
@@ -417,12 +449,13 @@ func (s *setup) askProcedures() error {
 	}
 	s.page.Procedures = ticked
 
-	// The catalogue is long, so a procedure that is neither ticked nor common is folded away. def is nil for a
-	// procedure that motcua does not ship.
+	// The catalogue is long, so collapse the procedures that are neither ticked nor common. def is nil for a procedure
+	// that motcua does not ship.
 	for _, choice := range ticked.Choices {
 		switch def := catalogue.Shipped()[choice.Value]; {
 		case def != nil && slices.Equal(def.Open.By, []string{procedure.ByParent}):
-			// Only another case can open it, so it is not offered. tickProcedures may tick it with its parent.
+			// Only a parent case can start this procedure, so do not list it. tickProcedures selects it with the
+			// parent's procedure.
 		case ticked.Has(choice.Value) || slices.Contains(commonProcedures, choice.Value):
 			s.page.Common = append(s.page.Common, choice)
 		default:
@@ -430,7 +463,7 @@ func (s *setup) askProcedures() error {
 		}
 	}
 
-	// With these titles, a warning about the file names a role in words instead of by its id.
+	// Record the titles of the roles, so that warnings can show a title instead of an id.
 	s.district.Roles = map[string]string{}
 	for _, role := range s.neededRoles(added) {
 		s.district.Roles[role.Name] = role.Title.In(s.Lang)
@@ -444,7 +477,9 @@ func (s *setup) askProcedures() error {
 	return nil
 }
 
-// completeStaff lets those without a role sign in too, and says in each row what the user should check.
+// completeStaff finishes the staff list after all roles have been given out. Officers without any role get a read-only
+// role, so that they can still sign in. Each row also gets a remark if the user should check it, as for a duplicate
+// name.
 func (s *setup) completeStaff() {
 	s.district.Names = map[string]string{}
 	for i := range s.staff {
@@ -470,7 +505,8 @@ func (s *setup) completeStaff() {
 	}
 }
 
-// forgiveGaps drops the complaints about empty inputs, which are too early before the end.
+// forgiveGaps clears the validation errors of required inputs that are still empty. It is called when the set-up form
+// is shown without Finish having been pressed, because the user is still filling it in.
 func (s *setup) forgiveGaps() {
 	for _, in := range s.All {
 		if in.IsRequired && s.Posted.Get(in.Name) == "" {
@@ -479,8 +515,11 @@ func (s *setup) forgiveGaps() {
 	}
 }
 
-// finish creates the ward, unless an answer is missing or wrong, or the user has yet to see a pasted row, a suggested
-// answer or a warning.
+// finish handles the Finish button of the set-up form: it creates the district and redirects. The administrator
+// parameter is the officer id of the first administrator.
+//
+// It stores nothing and returns a validation error if an input is missing or invalid. It does the same if there is a
+// pasted row, a suggested value or a warning that the user has not seen yet.
 func (s *setup) finish(administrator string) error {
 	if err := s.Check(); err != nil {
 		return err
@@ -490,8 +529,8 @@ func (s *setup) finish(administrator string) error {
 		return ui.BadRequest(nil, "nothing is recorded yet: correct the marked cells of the staff list")
 	}
 
-	// Rows that were just pasted, and answers that were just suggested, have not been on the user's screen. The answers
-	// that are guessed from the staff are all selects, and a new guess differs from what the browser has sent.
+	// The user must see newly pasted rows and new suggestions before they are stored. All suggestions are in select
+	// inputs, and a new suggestion differs from the value that the browser sent.
 	hasNewRows := strings.TrimSpace(s.Posted.Get("pasted")) != ""
 	isUnseen := func(in *forms.Input) bool { return in.Kind == "select" && in.Value() != s.Posted.Get(in.Name) }
 	if hasNewRows || slices.ContainsFunc(s.All, isUnseen) {
@@ -501,7 +540,7 @@ func (s *setup) finish(administrator string) error {
 	if err := s.collectWarnings(); err != nil {
 		return err
 	}
-	// The form sends back as "warned" the warnings that it has shown, so a second Finish accepts them.
+	// The form sends the warnings that it displayed back in "warned", so pressing Finish a second time accepts them.
 	isNewWarning := func(warning string) bool { return !slices.Contains(s.Posted["warned"], warning) }
 	if slices.ContainsFunc(s.page.Warnings, isNewWarning) {
 		return ui.BadRequest(nil, "nothing is recorded yet: fix the warnings shown, or press Finish again to accept them")
@@ -510,7 +549,8 @@ func (s *setup) finish(administrator string) error {
 	return s.create(administrator)
 }
 
-// create records the district, and leads its administrator on.
+// create stores the new district with the given officer as its administrator, and redirects to the page for choosing a
+// password.
 func (s *setup) create(administrator string) error {
 	invitation, err := s.Access.SetUp(s.Ctx(), signin.Setup{
 		Link:          s.link,
@@ -524,10 +564,11 @@ func (s *setup) create(administrator string) error {
 	return s.leadToPassword(invitation)
 }
 
-// collectWarnings loads the district file as a dry run, and adds its warnings to the page.
+// collectWarnings validates the new district's configuration by loading it in a dry run. It appends the resulting
+// warnings to s.page.Warnings, without duplicates.
 func (s *setup) collectWarnings() error {
 	trial := *s.file
-	trial.Sessions = s.file.Sessions[:1] // without Saturday: the form has already said that counter hours do not count
+	trial.Sessions = s.file.Sessions[:1] // omit Saturday: the form already warns that those hours do not count
 	files := []source.File{setupFile(&trial)}
 	tried, err := admin.For(s.Client).LoadDistricts(s.Ctx(), files, admin.LoadOptions{DryRun: true})
 	if err != nil {
@@ -542,12 +583,14 @@ func (s *setup) collectWarnings() error {
 	return nil
 }
 
+// setupFile formats a district's configuration as a YAML file that the engine can load.
 func setupFile(f *organisation.File) source.File {
 	return source.File{Name: "setup", Text: source.FormatDistrict(f)}
 }
 
-// leadToPassword sends the administrator to choose a password, and from there to invite the staff of a ward, or to
-// upload the workbook of a province.
+// leadToPassword ends the set-up by redirecting the new administrator to choose a password. The invitation is a token
+// that permits this. Afterwards the administrator of a province goes on to import its districts, and any other
+// administrator goes on to invite the staff.
 func (s *setup) leadToPassword(invitation string) error {
 	next := "/admin/invitation"
 	if s.R.URL.Query().Has("province") {

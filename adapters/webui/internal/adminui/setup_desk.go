@@ -12,17 +12,18 @@ import (
 )
 
 const (
-	// suggestedHours are the office hours with which the form begins.
+	// suggestedHours is the default for the office hours in the set-up form.
 	suggestedHours = "08:00-12:00, 13:00-17:00"
-	// mondayToFriday are the working days of setupCalendar.
+	// mondayToFriday is the set of working days in setupCalendar.
 	mondayToFriday calendar.Weekdays = 1<<time.Monday | 1<<time.Tuesday | 1<<time.Wednesday | 1<<time.Thursday |
 		1<<time.Friday
-	// deskRole is the role in which most of the shipped procedures receive an application.
+	// deskRole is the role of the front desk, which receives applications in most of the shipped procedures.
 	deskRole = "one_stop"
 )
 
-// askHours asks for the office hours, which become the file's first sessions, and when the counter is open on
-// Saturdays.
+// askHours adds the inputs for the office hours on weekdays and for the optional counter hours on Saturday. It appends
+// valid values to s.file.Sessions. The weekday hours must come first, because collectWarnings checks only the first
+// element.
 func (s *setup) askHours() {
 	s.page.Hours = s.Ask("hours", "text", s.Tr("Office hours"), suggestedHours).Required()
 	s.page.Hours.WithHint(s.Tr("Monday to Friday. Time limits count these hours."))
@@ -37,7 +38,8 @@ func (s *setup) askHours() {
 	}
 }
 
-// askContact asks how applicants reach the desk. It must follow the roles, which say where the desk is.
+// askContact adds the inputs for the front desk's telephone number, address and e-mail. It stores the values in each
+// unit that acts as the front desk. Call it after askProcedures, in which the user chooses those units.
 func (s *setup) askContact() {
 	phone := s.Ask("phone", "tel", s.Tr("The desk's telephone"), "").WithHint(s.Tr("Shown to applicants."))
 	address := s.Ask("address", "text", s.Tr("The desk's address"), "").WithHint(s.Tr("Shown to applicants."))
@@ -56,13 +58,14 @@ func (s *setup) askContact() {
 	}
 }
 
-// deskUnits returns the units that have deskRole. If none has, it returns the ward's topmost units, whose contact
-// details apply to all below them.
+// deskUnits returns the units that should hold the front desk's contact details. These are normally the units that have
+// the desk's role, deskRole. If no unit has that role, it returns the top-level units, because their contact details
+// apply to all units below them.
 func (s *setup) deskUnits() []*organisation.Unit {
 	var desks, topmost []*organisation.Unit
 	for i := range s.file.Units {
 		switch unit := &s.file.Units[i]; {
-		case unit.ID == ui.OutsideUnit: // it is no part of the ward
+		case unit.ID == ui.OutsideUnit: // stands for bodies outside the district
 		case slices.Contains(s.boundTo(deskRole), unit.ID):
 			desks = append(desks, unit)
 		case unit.Parent == "":

@@ -10,13 +10,17 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// usualHolders says who usually has the roles and bodies of the shipped procedures. Each pattern is tried on the
-// folded units of the staff, then on their posts.
+// usualHolders helps the set-up form to guess who performs each role. It maps a role or a department of the shipped
+// procedures to regular expressions, best first. Each expression is matched against the unit names in the staff list,
+// and then against the job titles.
+//
+// The text is first normalised with [i18n.Fold], so "Một cửa" (one-stop desk) becomes "motcua".
 var usualHolders = map[string][]string{
-	"one_stop":       {"motcua|hanhchinhcong|pvhcc|tiepnhan|desk|onestop"},
-	"reception":      {"tiepcongdan", "vanphong|office"},
-	"clerk":          {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
-	ui.OutsideUnit:   {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"}, // who enters their answers
+	"one_stop":  {"motcua|hanhchinhcong|pvhcc|tiepnhan|desk|onestop"},
+	"reception": {"tiepcongdan", "vanphong|office"},
+	"clerk":     {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
+	// the officer who enters the answers of outside bodies
+	ui.OutsideUnit:   {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
 	outsideSecond:    {"vanphong|office", leaders},
 	"van_phong":      {"hotich|tuphap|civil|justice", "vanphong|office"},
 	"kinh_te":        {"kinhte|^p?ktht|econom"},
@@ -27,13 +31,15 @@ var usualHolders = map[string][]string{
 
 const leaders = "chutich|chair|^p?ct(ubnd|$)|^lanhdao|^leader"
 
-// outsideRoles are usually those of other bodies.
+// outsideRoles lists the roles that usually belong to a body outside the district, such as the land registry.
 var outsideRoles = []string{"van_phong_dang_ky"}
 
-// suggest returns the likely answer for a role, in the form of [change.fillRoles], or "".
+// suggest guesses from the staff list who should perform a role, so that the set-up form can preselect the answer. The
+// guess is either a whole unit or one officer. It has the form "UNIT" or "UNIT LOGIN", as [change.fillRoles] expects,
+// and is "" if there is no guess.
 func (s *setup) suggest(role neededRole) string {
 	found := s.usuallyHolding(role.Name)
-	if found == nil { // nobody on the staff fits, so suggest an outside body if the role usually belongs to one
+	if found == nil { // nobody in the staff list matches
 		if slices.Contains(outsideRoles, role.Name) {
 			return ui.OutsideUnit
 		}
@@ -41,23 +47,22 @@ func (s *setup) suggest(role neededRole) string {
 	}
 	first := found[0]
 
-	// These two questions ask for the officers who enter the answers of outside bodies.
+	// The form also asks which two officers will enter the answers of outside bodies, such as the land registry. Those
+	// two questions use the pseudo-roles ui.OutsideUnit (the first officer) and outsideSecond.
 	switch role.Name {
 	case ui.OutsideUnit:
-		// Entering answers is clerical work, and the last of a list is rarely the head. If both questions match the
-		// same several people, this also leaves the first of them free to be the second person.
+		// Entering answers is clerical work, so take the last match, who is rarely a head.
 		return found[len(found)-1].post()
 	case outsideSecond:
-		// The second person must not be the officer who was chosen first.
+		// The second officer must differ from the first.
 		if s.file.Unit(ui.OutsideUnit).ListsOfficer(first.Login) {
 			return ""
 		}
 		return first.post()
 	}
 
-	// A body, or a role that only receives child cases, needs no person and is answered with a unit. For any other
-	// role, a unit as the answer gives the role to all its officers. That suits a unit in which several of them match,
-	// so it is suggested if the first two matches share a unit.
+	// Suggest a whole unit if the role needs no particular officer. Also do so if the first two matches are in one
+	// unit, because choosing a unit gives the role to all of its officers.
 	severalInUnit := len(found) > 1 && found[1].unit == first.unit
 	if !role.needsPerson || severalInUnit {
 		return first.unit
@@ -65,10 +70,12 @@ func (s *setup) suggest(role neededRole) string {
 	return first.post()
 }
 
-// usuallyHolding returns the staff that match the first of a role's patterns that anybody matches, by unit or else by
-// post. The role "decider" goes to the chair instead, if one is chosen.
+// usuallyHolding returns the members of the staff list who are likely to perform a role, judging by their units and job
+// titles. The map usualHolders has patterns for each role, best first. The result comes from the first pattern that
+// matches anybody, and is nil if none does.
 func (s *setup) usuallyHolding(role string) []staffMember {
-	// In the shipped procedures the decider is the chair, whom the form has already asked for.
+	// The role "decider" normally belongs to the district's chair (its leader), and the form has already asked who that
+	// is.
 	if role == "decider" {
 		isChair := func(member staffMember) bool { return member.Login == s.page.Chair.Value() }
 		if i := slices.IndexFunc(s.staff, isChair); i >= 0 {
@@ -78,7 +85,7 @@ func (s *setup) usuallyHolding(role string) []staffMember {
 
 	unitOf := func(member staffMember) string { return spelledOut(member.Unit) }
 	postOf := func(member staffMember) string { return member.Post }
-	// The role's own name is the last pattern, because a body such as "kinh_te" is named like its unit.
+	// Try the role's own name last, because a department such as "kinh_te" is usually named like its unit.
 	ownName := strings.ReplaceAll(role, "_", "")
 	for _, expression := range slices.Concat(usualHolders[role], []string{ownName}) {
 		pattern := regexp.MustCompile(expression)
@@ -92,7 +99,8 @@ func (s *setup) usuallyHolding(role string) []staffMember {
 	return nil
 }
 
-// staffMatching returns the staff whose cell matches a pattern after [i18n.Fold].
+// staffMatching returns the members of the staff list that match pattern. The cell function selects the text to match,
+// such as the job title. That text is first normalised with [i18n.Fold], which removes case, accents and spaces.
 func (s *setup) staffMatching(pattern *regexp.Regexp, cell func(staffMember) string) (found []staffMember) {
 	for _, member := range s.staff {
 		if pattern.MatchString(i18n.Fold(cell(member))) {
@@ -102,7 +110,9 @@ func (s *setup) staffMatching(pattern *regexp.Regexp, cell func(staffMember) str
 	return found
 }
 
-// spelledOut returns the full title of a unit that every ward has, if title is short for it, or else title.
+// spelledOut expands the abbreviated title of a unit that every Vietnamese ward has, so that the patterns in
+// usualHolders can match it. For example, "VH-XH" becomes "Phòng Văn hóa - Xã hội" (Culture and Society Division). Any
+// other title is returned unchanged.
 func spelledOut(title string) string {
 	//i18n:keep vocabulary
 	usualTitles := []string{

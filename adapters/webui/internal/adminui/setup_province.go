@@ -9,15 +9,20 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// provinceSetupPage is the first run for a whole province.
+// provinceSetupPage is the template data for the form that sets up a new installation as a province. A province defines
+// one shared configuration for its wards (local authorities).
 type provinceSetupPage struct {
 	setupPage
 	Inputs    []*forms.Input
-	Divisions []string // of the standard
+	Divisions []string // titles of the units that every ward of the province will get
 }
 
-// setUpProvince creates a province with the usual standard. Its workbook follows once the administrator has a password,
-// so that they can sign in and repeat a load that was interrupted.
+// setUpProvince serves the set-up form when the first district is a province. A province defines one shared
+// configuration for its wards (local authorities). A valid submission creates the province with the default
+// configuration that ships with motcua.
+//
+// The form does not create the wards, which are imported later from a spreadsheet. By then the administrator has a
+// password, and so can sign in again if that import is interrupted.
 func (s *setup) setUpProvince() error {
 	s.file = source.District("", catalogue.ProvinceStarter).File
 	name := s.Ask("title", "text", s.Tr("Name of the province"), "")
@@ -46,7 +51,8 @@ func (s *setup) setUpProvince() error {
 	return s.Render(status, "adminui/setup_province.html", page)
 }
 
-// askProvinceAdministrator asks who the user is, makes them administrator and auditor, and returns their id.
+// askProvinceAdministrator adds the inputs for the name and login of the person who is setting up a province. It adds
+// that person to s.file as administrator and auditor, and returns their officer id, which equals the login.
 func (s *setup) askProvinceAdministrator() string {
 	name := s.Ask("name", "text", s.Tr("Your full name"), "").Required()
 	login := s.Ask("login", "text", s.Tr("Your login"), "").Required()

@@ -16,7 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// boundTo returns the units to which the file binds a role or a body, or nil.
+// boundTo returns the ids of the units that perform a role in the configuration being edited, or nil if there are none.
+// It also accepts the name of a department, such as "tax" for the roles "head@tax" and "officer@tax".
 func (c *change) boundTo(role string) []string {
 	if i := slices.IndexFunc(c.file.Roles, func(b organisation.Binding) bool { return b.Role == role }); i >= 0 {
 		return c.file.Roles[i].Units
@@ -24,25 +25,29 @@ func (c *change) boundTo(role string) []string {
 	return nil
 }
 
-// neededRole is a role of some procedures. One that only receives child cases needs a unit, and no officer.
+// neededRole describes a role that the selected procedures use, and what the district must provide for it. Most roles
+// need an officer (needsPerson). A role needs none if it only names the unit to which child cases are sent.
 type neededRole struct {
 	procedure.Named
-	procedures  []string // their titles
+	procedures  []string // the titles of the procedures that use the role
 	needsPerson bool
-	// needsTwo is set if it holds a case at a step that whoever made an earlier one may not make.
+	// needsTwo is true if the role may need a second officer, because the procedure bars one person from making two
+	// particular transitions.
 	needsTwo bool
-	// needsUnit is set unless the role is only that of another office, for which the desk can act.
+	// needsUnit is false if the role may stay unassigned. Such a role stands for another office, and the front desk can
+	// record that office's answers.
 	needsUnit bool
 }
 
-// neededRoles returns the roles of some procedures that a district must or may bind, each once, with what all of the
-// procedures need of it.
+// neededRoles returns the roles that a district must or may assign to its units in order to run the given procedures. A
+// role that several procedures use appears once, with their requirements combined.
 func (c *change) neededRoles(definitions []*procedure.Definition) []neededRole {
 	var roles []neededRole
 	for _, definition := range definitions {
 		for _, role := range definition.Roles {
-			// A role that only owns steps at another office is bound by that office's own district. One that names such
-			// an office may stay unbound too, but is kept, because the office may be a unit of this district.
+			// A procedure can send steps to another office. Skip the roles of that office's staff, because its own
+			// district assigns them. Keep the role that stands for the office itself, because the office may be a unit
+			// of this district.
 			mayBeUnbound := definition.MayBeUnbound(role.Name)
 			if mayBeUnbound && !definition.IsOffice(role.Name) {
 				continue
@@ -65,10 +70,14 @@ func (c *change) neededRoles(definitions []*procedure.Definition) []neededRole {
 	return roles
 }
 
-// staffNeededFor reports whether a procedure needs an officer in a role, and whether it needs a second one. A unit is
-// enough for a role that owns no state and receives child cases, if these are all steps or run a procedure of
-// their own, and so have their own roles. A second officer is taken to be needed if a state of the role has a move that
-// excludes somebody.
+// staffNeededFor reports whether a district needs an officer in the given role to run a procedure, and whether it needs
+// a second officer.
+//
+// Most roles need an officer. But a role may only name the unit to which child cases are sent. It then needs none,
+// because the child's procedure has its own roles.
+//
+// A second officer is assumed to be needed if one of the role's transitions requires a separation of duties (NotBy).
+// For example, whoever drafted a result may be barred from approving it.
 func staffNeededFor(definition *procedure.Definition, role string) (needsPerson, needsTwo bool) {
 	excludesSomebody := func(transition procedure.TransitionDef) bool { return len(transition.NotBy) > 0 }
 
@@ -82,7 +91,8 @@ func staffNeededFor(definition *procedure.Definition, role string) (needsPerson,
 		for _, child := range state.Opens {
 			if child.At == role {
 				receives = true
-				answers = answers || child.Procedure == "" // it asks for an opinion, which the role gives itself
+				// a request for an opinion, which an officer in this role must give
+				answers = answers || child.Procedure == ""
 			}
 		}
 	}
@@ -91,15 +101,22 @@ func staffNeededFor(definition *procedure.Definition, role string) (needsPerson,
 	return !onlyReceives, needsTwo
 }
 
-// outsideSecond names the question for a second officer who enters their answers.
+// outsideSecond is the pseudo-role under which the form asks for a second officer to enter the answers of outside
+// bodies.
 const outsideSecond = "outside_second"
 
 var outsideTitle = i18n.T("Outside bodies")
 
-// fillRoles asks who has each role of some procedures that nobody has yet. An answer is a unit, for all its
-// officers; a unit and an officer, with a space between; or ui.OutsideUnit. suggest returns the one to offer, or "".
+// fillRoles adds a menu to the form for each role of the listed procedures that nobody performs yet, and applies the
+// submitted choices to c.file. The value of a menu is one of these:
+//
+//   - A unit id, which gives the role to all officers of that unit.
+//   - A unit id and an officer id, separated by a space.
+//   - ui.OutsideUnit, if a body outside the district performs the role.
+//
+// The suggest function returns the value to preselect for a role, or "".
 func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole) string) {
-	// Any unit but the leaders' may get a task, so the roles of that procedure are given out without a question.
+	// The built-in procedure for internal tasks can involve almost any unit, so fill its roles without asking.
 	if slices.ContainsFunc(list, func(d *procedure.Definition) bool { return d.Name == taskProcedure }) {
 		c.fillTaskRoles()
 	}
@@ -111,8 +128,9 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 	var ofOutside []neededRole
 	ofBody := map[string][]neededRole{}
 	for _, role := range c.neededRoles(list) {
-		// The roles of one body, written rank@body, share a question, which is asked below. A district file may also
-		// bind such a role by its full name. That overrides the body's binding, so it is treated like any other role.
+		// Roles such as "head@tax" and "officer@tax" belong to one body (department), here "tax". Collect them, because
+		// they share one menu, which is added below. The exception is a role that the file already assigns to a unit
+		// under its full name. That assignment overrides the body's unit, so such a role is handled by itself.
 		if _, body := procedure.SplitRole(role.Name); body != "" && c.boundTo(role.Name) == nil {
 			ofBody[body] = append(ofBody[body], role)
 			continue
@@ -121,22 +139,22 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 			continue
 		}
 
-		// A role whose unit just receives child cases may need no officer. It is then offered units and no posts.
+		// If the role needs no officer, offer only units.
 		label := c.Tr("Which unit is «%s»?", role.Title.In(c.Lang))
 		choices := units
 		if role.needsPerson {
 			label = c.Tr("Who is «%s»?", role.Title.In(c.Lang))
 			choices = slices.Concat(c.wholeUnits(), posts)
 		}
-		if !role.needsUnit { // it names another office, for which the desk can act, so an answer is optional
+		if !role.needsUnit { // optional: the front desk can record another office's answers
 			c.askOffice(role, label, choices)
 			continue
 		}
 		in := c.Choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside))
 		in.WithHint(c.someOf(role.procedures)).Required()
 
-		// The roles of outside bodies share their officers, so fillOutside asks for those once, at the end. The answer
-		// is empty until the user has chosen.
+		// Collect the roles of outside bodies, because they share their officers and fillOutside asks for those
+		// officers once. The answer is empty until the user has chosen.
 		if answer := in.Value(); answer == ui.OutsideUnit {
 			ofOutside = append(ofOutside, role)
 		} else if answer != "" {
@@ -153,7 +171,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 				continue
 			}
 		}
-		if c.boundTo(body) != nil { // askBody may just have bound it; it stays unbound until the user has chosen a unit
+		if c.boundTo(body) != nil { // nil until the user has chosen a unit in askBody
 			c.fillRanks(body, roles)
 		}
 	}
@@ -161,7 +179,9 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 	c.fillOutside(ofOutside, suggest)
 }
 
-// askOffice asks whether an office is one of the district's own units. Without an answer it stays unbound.
+// askOffice adds an optional menu for a role that stands for another office, such as an office that gives opinions. If
+// the office is part of this district, the user picks its unit or officer, who then gets the role. Otherwise the role
+// stays unassigned, and the front desk records the office's answers.
 func (c *change) askOffice(role neededRole, label string, choices []view.Choice) {
 	in := c.Choose("role."+role.Name, label, "", c.Tr("Another body; the desk records its answers"), choices)
 	in.WithHint(c.someOf(role.procedures))
@@ -170,10 +190,12 @@ func (c *change) askOffice(role neededRole, label string, choices []view.Choice)
 	}
 }
 
-// taskProcedure is the shipped procedure by which the leaders give a task to a unit.
+// taskProcedure names the shipped procedure with which a district's leaders give a task to a unit.
 const taskProcedure = "assigned-task"
 
-// fillTaskRoles lets any unit but the leaders' lead or support a task, and gives its staff their ranks.
+// fillTaskRoles configures the district for internal tasks, which its leaders give to units with the procedure
+// taskProcedure. Any unit except the leaders' own can then be put in charge of a task, or be asked to help with it. In
+// each of those units, the head gets the rank "head", and the other officers get the rank "officer".
 func (c *change) fillTaskRoles() {
 	var units []string
 	for i := range c.file.Units {
@@ -192,15 +214,18 @@ func (c *change) fillTaskRoles() {
 	}
 }
 
-// leadersName matches the folded title of the leaders' unit.
+// leadersName matches the usual titles for the unit of a district's leaders, after [i18n.Fold] has removed case,
+// accents and spaces.
 var leadersName = regexp.MustCompile("lanhdao|thuongtruc|chutich|leader|chair")
 
-// isLeadersUnit reports whether a unit is the top unit, or has a title like that of the leaders.
+// isLeadersUnit guesses whether a unit consists of the district's leaders. That is so if it is the top unit, or if its
+// title contains a word such as "leader" or "chair".
 func (c *change) isLeadersUnit(unit *organisation.Unit) bool {
 	return unit.ID == ui.Deref(c.topUnit()).ID || leadersName.MatchString(i18n.Fold(unit.Title.VI))
 }
 
-// isRoleFilled reports whether a role has a unit and, if it needs one, an officer there.
+// isRoleFilled reports whether the district already has somebody to perform a role, so that the form need not ask. The
+// role must be assigned to a unit. If the role needs a person, an officer of such a unit must also hold it.
 func (c *change) isRoleFilled(role neededRole) bool {
 	units := c.boundTo(role.Name)
 	if !role.needsPerson {
@@ -212,10 +237,14 @@ func (c *change) isRoleFilled(role neededRole) bool {
 	})
 }
 
-// askBody asks which unit a body is, and returns the answer. It binds the body to that unit, unless it is
-// ui.OutsideUnit.
+// askBody adds a menu that asks which of the district's units acts as a given body. A body is a department that
+// procedures refer to, such as "tax" in the role "head@tax". The caller passes the body's roles, of which there must be
+// at least one, and a function that suggests a default answer.
+//
+// It returns the id of the chosen unit, or "" if none is chosen yet, and records the choice in c.file. If the user says
+// that the body is outside the district, it returns ui.OutsideUnit and records nothing.
 func (c *change) askBody(body string, roles []neededRole, suggest func(neededRole) string, units []view.Choice) string {
-	// The question names the body by the role of its officers, or else by its first role.
+	// Describe the body by the title of its "officer" role if it has one, and otherwise by its first role.
 	named := roles[0]
 	isOfOfficer := func(r neededRole) bool { return strings.HasPrefix(r.Name, procedure.RankOfficer) }
 	if i := slices.IndexFunc(roles, isOfOfficer); i >= 0 {
@@ -234,14 +263,17 @@ func (c *change) askBody(body string, roles []neededRole, suggest func(neededRol
 	return unit
 }
 
-// fillRanks gives the ranks of a body's roles that need a person and that nobody in its units has. Among those with a
-// post in the body's first unit, its head becomes a head, and the others officers. It asks who has any such rank that
-// is still missing.
+// fillRanks finds officers for the roles of one body (a department), such as "head@tax" and "officer@tax". The part
+// before the "@" is the rank. The body must already be assigned to a unit. Roles that have an officer, or need none,
+// are skipped.
+//
+// Without asking, it gives the rank "head" to the unit's head, and the rank "officer" to the unit's other officers. For
+// any role that is then still unfilled, it adds a menu in which the user picks an officer.
 func (c *change) fillRanks(body string, roles []neededRole) {
 	units := c.boundTo(body)
 	for _, role := range roles {
-		// UnitsOfBody returns the units in which somebody has the rank, or else the body's first. The unit is nil if
-		// this file lacks it, as it lacks those of other districts.
+		// UnitsOfBody returns the units in which somebody has the rank, or else the body's first unit. The unit is nil
+		// if it is not in this file, as when it belongs to another district.
 		unit := c.file.Unit(organisation.UnitsOfBody(units, role.Name, c.file.Unit)[0])
 		if unit == nil || !role.needsPerson || len(unit.OfficersInRole(role.Name)) > 0 {
 			continue
@@ -257,7 +289,8 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 			continue
 		}
 
-		// No default gives the rank of a signer or a clerk, and the unit may lack a head or other officers.
+		// The role is still unfilled, so ask the user. Either it has another rank, such as "signer", or the unit has no
+		// head or no other officers.
 		label := c.Tr("Who is «%s»?", role.Title.In(c.Lang))
 		in := c.Choose("role."+role.Name, label, "", "", c.posts()).WithHint(c.someOf(role.procedures)).Required()
 		if in.Value() != "" {
@@ -266,7 +299,8 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 	}
 }
 
-// usualRank returns the rank that a member of a unit gets without a question.
+// usualRank returns an officer's default rank in a unit: "head" for the unit's head, and "officer" for everybody else.
+// A rank is the first part of a role such as "head@tax".
 func usualRank(unit *organisation.Unit, officer string) string {
 	if officer == unit.Head {
 		return procedure.RankHead
@@ -274,15 +308,23 @@ func usualRank(unit *organisation.Unit, officer string) string {
 	return procedure.RankOfficer
 }
 
-// addRank is addRole for a rank in a body. It does not bind the unit to the plain role of that name.
+// addRank gives an officer a rank in a unit. A rank is the first part of a department's role, such as "signer" in
+// "signer@tax".
+//
+// The same word can also name a district-wide role. Unlike addRole, addRank does not assign that role to the unit, so
+// the tax department's signer does not become a signer for the whole district.
 func (c *change) addRank(unit, officer, rank string) {
 	bound := slices.Clone(c.boundTo(rank))
 	c.addRole(unit, officer, rank)
 	c.restoreBinding(rank, bound)
 }
 
-// restoreBinding binds a rank to the units that it had. Giving somebody a rank binds their unit to the plain role of
-// that name, but the signer of a body must not become a signer of the ward.
+// restoreBinding sets the units that perform a district-wide role, such as "signer". If units is nil, the role is left
+// without any.
+//
+// It is used to undo a side effect of [organisation.File.SetPost]. To act as "signer@tax", an officer needs the rank
+// "signer". When SetPost gives that rank, it also assigns the district-wide role "signer" to the officer's unit. But
+// the signer of one department must not sign for the whole district.
 func (c *change) restoreBinding(rank string, units []string) {
 	c.file.Roles = slices.DeleteFunc(c.file.Roles, func(b organisation.Binding) bool { return b.Role == rank })
 	if units != nil {
@@ -290,7 +332,8 @@ func (c *change) restoreBinding(rank string, units []string) {
 	}
 }
 
-// addRole gives an officer one more role in a unit, and a post there if they have none.
+// addRole gives an officer a role in a unit, and keeps their other roles. It adds the officer to the unit if necessary.
+// The unit must exist in c.file.
 func (c *change) addRole(unit, officer, role string) {
 	var has []string
 	for _, o := range c.file.Unit(unit).Officers {
@@ -303,7 +346,8 @@ func (c *change) addRole(unit, officer, role string) {
 	}
 }
 
-// wholeUnits returns the units that have several officers, as choices for a role.
+// wholeUnits returns the menu options that give a role to all officers of a unit, such as "Land office: all 4". There
+// is one option for each of the district's own units that has at least two officers.
 func (c *change) wholeUnits() (choices []view.Choice) {
 	for _, choice := range c.units(ui.OutsideUnit) {
 		if n := len(c.file.Unit(choice.Value).Officers); n > 1 {
@@ -313,7 +357,9 @@ func (c *change) wholeUnits() (choices []view.Choice) {
 	return choices
 }
 
-// posts returns a choice for each post, except those in ui.OutsideUnit. Namesakes are told apart by their logins.
+// posts returns a menu option for each officer in each of the district's own units, sorted by title. An option's value
+// is the unit id and the officer id, separated by a space. If several officers have the same name, their titles include
+// their logins.
 func (c *change) posts() []view.Choice {
 	people := c.file.People()
 	namesakes := map[string]int{}
@@ -323,7 +369,7 @@ func (c *change) posts() []view.Choice {
 
 	var posts []view.Choice
 	for _, unit := range c.file.Units {
-		if unit.ID == ui.OutsideUnit { // fillRoles offers it as a whole, and fillOutside picks its staff from this list
+		if unit.ID == ui.OutsideUnit { // stands for outside bodies, and borrows its officers from the other units
 			continue
 		}
 		for _, officer := range unit.Officers {
@@ -339,7 +385,9 @@ func (c *change) posts() []view.Choice {
 	return forms.SortedChoices(posts)
 }
 
-// giveRole records an answer of fillRoles.
+// giveRole applies the user's choice of who performs a role. The answer is a unit id, optionally followed by a space
+// and an officer id. giveRole binds the role to that unit. If the role needs officers, the named officer gets the role,
+// or all officers of the unit if the answer names none.
 func (c *change) giveRole(role neededRole, answer string) {
 	unit, officer, isPerson := strings.Cut(answer, " ")
 	u := c.file.Unit(unit)
@@ -351,7 +399,11 @@ func (c *change) giveRole(role neededRole, answer string) {
 	c.file.Bind(role.Name, unit)
 }
 
-// fillOutside gives roles to the outside unit, and asks for as many officers as it lacks for them.
+// fillOutside assigns the roles of bodies outside the district, such as the land registry. Those bodies do not use this
+// system, so the district's own officers enter their answers.
+//
+// The roles go to a stand-in unit, ui.OutsideUnit, which is created if necessary. The roles may need one or two
+// officers. If the unit has too few, fillOutside adds menus to choose them.
 func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string) {
 	if roles == nil {
 		return
@@ -361,7 +413,7 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	}
 	unit := c.file.Unit(ui.OutsideUnit)
 
-	// The choices leave out those who are in the unit already, so that the second officer differs from the first.
+	// Leave out officers who are already in the unit, so that the second officer differs from the first.
 	askOfficer := func(name, label, hint string) {
 		others := slices.DeleteFunc(c.posts(), func(post view.Choice) bool {
 			return unit.ListsOfficer(officerOf(post.Value))
@@ -373,7 +425,7 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 		}
 	}
 
-	staff := len(unit.Officers) // before the answers add to them
+	staff := len(unit.Officers) // counted before askOfficer adds any
 	hasAnswers := func(r neededRole) bool { return r.needsPerson }
 	if staff < 1 && slices.ContainsFunc(roles, hasAnswers) {
 		askOfficer(ui.OutsideUnit, c.Tr("Who enters the answers of outside bodies?"),
@@ -388,7 +440,7 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	}
 }
 
-// officerOf returns the officer of one of [change.posts].
+// officerOf returns the officer id from a menu value made by [change.posts], which has the form "unitID officerID".
 func officerOf(post string) string {
 	_, officer, _ := strings.Cut(post, " ")
 	return officer

@@ -16,10 +16,12 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// staffRow is one line of a staff list. Its texts have no tabs or line breaks.
+// staffRow is one row of the staff list that the user pastes into the set-up form. Post is the job title. The fields
+// contain no tabs or line breaks.
 type staffRow struct{ Name, Unit, Post, Email string }
 
-// The patterns match text after [i18n.Fold].
+// Patterns that recognise column headings, unit names and job titles in a pasted staff list, in Vietnamese or English.
+// They match text from which [i18n.Fold] has removed case, accents and spaces, so "Họ và tên" (full name) is "hovaten".
 var (
 	headings = map[string]*regexp.Regexp{
 		"name":   regexp.MustCompile(`^(ho(va)?ten|tencanbo|(full)?name$)`),
@@ -34,7 +36,7 @@ var (
 	chairPost     = regexp.MustCompile(`^(quyen|q)?(chutich|ct|chair(man|woman)?)(ubnd|uybannhandan|xa|phuong|of|$)`)
 )
 
-// These match cells as they are.
+// Patterns for the cells of a pasted staff list. They match the original text, without [i18n.Fold].
 //
 //i18n:keep vocabulary
 var (
@@ -47,17 +49,22 @@ var (
 	})
 )
 
-// maxNameLength is in letters. As a bound in personName it would take a tenth of every command's time to compile.
+// maxNameLength is the maximum length of a person's name, in runes. It is checked separately, because compiling
+// personName with this bound would take a tenth of the running time of every command.
 const maxNameLength = 80
 
+// isPersonName reports whether name looks like a person's name. It must start with a letter, and have only letters,
+// spaces, dots, apostrophes and hyphens. Its length must be from 2 to maxNameLength runes.
 func isPersonName(name string) bool {
 	return personName().MatchString(name) && utf8.RuneCountInString(name) <= maxNameLength
 }
 
-// parseStaff reads rows that were copied from a spreadsheet. The columns are those that a heading
-// names, or else name, unit and post. A row without a unit has that of the row above, as merged cells
-// do, and a ditto mark repeats the unit or the post above. Rows without words and those above the first heading are
-// ignored. skipped are the other rows that are neither a person, a heading nor the title of a unit.
+// parseStaff parses a staff list that was copied from a spreadsheet. It returns one row for each person, and the text
+// of the rows that it could not understand.
+//
+// A heading row determines the columns. Without a heading, the columns are name, unit and job title. A row with only a
+// unit's title starts a section for that unit. An empty unit cell, as left by merged cells, means the same unit as
+// above. Empty rows and rows above the first heading are ignored.
 func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 	table := splitTable(pasted)
 	isOneColumn := !slices.ContainsFunc(table, func(cells []string) bool { return len(wordsAmong(cells)) > 1 })
@@ -75,10 +82,12 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 			continue
 		}
 
-		// A row with one text is a unit's title, a person of whom only the name is given, or a stray line.
-		// If the row is numbered and the text is in the name column, it is not taken for a title, even if it begins
-		// like one. Among fuller rows, a lone text without a number is more likely a note or a signature than a person.
-		// That does not hold if no row has a second text, because such a paste is a plain list of names.
+		// A row with only one cell of text is ambiguous:
+		//
+		//   - If it looks like a unit's title, it starts a section. But a numbered row with text in the name column is
+		//     never a title.
+		//   - If it is unnumbered and not a title, it is probably a note or a signature, and is skipped. But if no row
+		//     has a second cell of text, the paste is a plain list of names.
 		row := readRow(cells, columns)
 		hasOneText := len(words) == 1
 		isNumbered := cells[0] != "" && strings.Trim(cells[0], "0123456789.") == ""
@@ -100,7 +109,8 @@ func parseStaff(pasted string) (rows []staffRow, skipped []string) {
 	return rows, skipped
 }
 
-// fillFromAbove replaces an empty unit, and a unit or post that is a ditto mark, by the cell above.
+// fillFromAbove copies cells from the previous row of a staff list. It copies the unit if r.Unit is empty or a ditto
+// mark, and the job title if r.Post is a ditto mark.
 func (r *staffRow) fillFromAbove(above staffRow) {
 	if r.Unit == "" || ditto.MatchString(r.Unit) {
 		r.Unit = above.Unit
@@ -110,16 +120,19 @@ func (r *staffRow) fillFromAbove(above staffRow) {
 	}
 }
 
-// maxCellLength is in letters. It bounds the page, which repeats a unit or a post in each row that inherits it.
+// maxCellLength is the maximum length of a pasted cell, in runes. It limits the size of the page, because one unit or
+// job title can be copied into every row below it.
 const maxCellLength = 300
 
-// cleanCell returns the text of a cell on one line, with single spaces, and cut after maxCellLength letters.
+// cleanCell normalises the text of a spreadsheet cell. The result is one line with single spaces, truncated to
+// maxCellLength runes.
 func cleanCell(cell string) string {
 	text := strings.Join(strings.Fields(i18n.Plain(cell)), " ")
 	return strings.TrimSpace(fmt.Sprintf("%.*s", maxCellLength, text))
 }
 
-// splitTable returns the cells of text whose columns are separated by tabs, semicolons or commas.
+// splitTable splits pasted text into rows of cleaned cells. The separator is a tab if the text contains any, or else a
+// semicolon if it contains any, or else a comma.
 func splitTable(pasted string) [][]string {
 	reader := csv.NewReader(strings.NewReader(strings.ToValidUTF8(pasted, "")))
 	reader.FieldsPerRecord = -1
@@ -131,7 +144,7 @@ func splitTable(pasted string) [][]string {
 		reader.Comma = ';'
 	}
 
-	table, _ := reader.ReadAll() // with these settings it accepts any text
+	table, _ := reader.ReadAll() // cannot fail with these settings
 	for _, cells := range table {
 		for i, cell := range cells {
 			cells[i] = cleanCell(cell)
@@ -140,17 +153,18 @@ func splitTable(pasted string) [][]string {
 	return table
 }
 
-// wordsAmong returns the cells that hold more than a serial number.
+// wordsAmong returns the cells that are neither empty nor just a serial number such as "3." or "IV".
 func wordsAmong(cells []string) []string {
 	return slices.DeleteFunc(slices.Clone(cells), func(cell string) bool { return !cellHasWords(cell) })
 }
 
 func cellHasWords(cell string) bool { return cell != "" && !serialNumber.MatchString(cell) }
 
-// columnsOf returns where each column is, or nil if the cells are not a heading.
+// columnsOf recognises the heading row of a pasted staff list. It maps the meaning of each known column, such as "name"
+// or "unit", to the column's index. It returns nil if cells is not a heading row.
 func columnsOf(cells []string) map[string]int {
 	columns := map[string]int{}
-	for i, cell := range slices.Backward(cells) { // the first one wins
+	for i, cell := range slices.Backward(cells) { // backwards, so that the leftmost match wins
 		for meaning, heading := range headings {
 			if heading.MatchString(i18n.Fold(cell)) {
 				columns[meaning] = i
@@ -158,12 +172,12 @@ func columnsOf(cells []string) map[string]int {
 		}
 	}
 
-	// "Họ tên đệm", the family and middle names, matches the pattern of the full name too.
+	// The heading "Họ tên đệm" (family and middle names) also matches the pattern for the full name.
 	if family, ok := columns["family"]; ok && columns["name"] == family {
 		delete(columns, "name")
 	}
 
-	// A person's row can have a cell that looks like the heading of a unit or a post, so a heading needs a name column.
+	// Require a name column, because a cell in a person's row can look like the heading for units or job titles.
 	_, hasName := columns["name"]
 	_, hasGiven := columns["given"]
 	if !hasName && !hasGiven {
@@ -172,7 +186,8 @@ func columnsOf(cells []string) map[string]int {
 	return columns
 }
 
-// readRow reads the cells by their columns, or by their order for nil.
+// readRow converts the cells of one pasted row to a staffRow. The columns map comes from columnsOf, and gives the index
+// of each column. If columns is nil, the order is assumed to be name, unit and job title.
 func readRow(cells []string, columns map[string]int) (row staffRow) {
 	// An e-mail address is recognised in any column.
 	if i := slices.IndexFunc(cells, func(cell string) bool { return strings.Contains(cell, "@") }); i >= 0 {
@@ -183,7 +198,7 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 
 	// Without a heading, the name is the first cell that is neither empty nor a serial number.
 	if columns == nil {
-		first := max(0, slices.IndexFunc(cells, cellHasWords)) // there is none if the row has only an e-mail address
+		first := max(0, slices.IndexFunc(cells, cellHasWords)) // 0 if the row has only an e-mail address
 		columns = map[string]int{"name": first, "unit": first + 1, "post": first + 2}
 	}
 	cell := func(meaning string) string {
@@ -193,10 +208,10 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 		return ""
 	}
 
-	// Some lists have no column for the full name, but one for the family name and one for the given name.
+	// Some lists have separate columns for the family name and the given name.
 	joinedName := strings.TrimSpace(cell("family") + " " + cell("given"))
 	row.Name = leadingNumber.ReplaceAllString(cmp.Or(cell("name"), joinedName), "")
-	// Staff lists often have names in capitals. Any other name keeps the spelling that it was given.
+	// Staff lists often have names in capitals, so convert those to title case. Leave other names as they are.
 	if row.Name == strings.ToUpper(row.Name) {
 		row.Name = cases.Title(language.Vietnamese).String(row.Name)
 	}
@@ -205,7 +220,8 @@ func readRow(cells []string, columns map[string]int) (row staffRow) {
 	return row
 }
 
-// hasPost reports whether one of the row's posts matches. "Phó Bí thư, Chủ tịch UBND" names two posts.
+// hasPost reports whether any of the person's job titles matches pattern. One cell can hold several titles, as in
+// "Deputy secretary, Chair". Each title is normalised with [i18n.Fold] before matching.
 func (r staffRow) hasPost(pattern *regexp.Regexp) bool {
 	posts := postSeparator.Split(r.Post, -1)
 	return slices.ContainsFunc(posts, func(post string) bool { return pattern.MatchString(i18n.Fold(post)) })

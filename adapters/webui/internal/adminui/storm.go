@@ -13,7 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
-// CloseDistricts shows, previews and records a closure of several districts, as for a storm.
+// CloseDistricts serves the form with which a province closes the offices of several districts at once, for example
+// during a storm. The first submission previews the effect on due dates, and confirming the preview records the
+// closure. It returns ui.ErrLeftToProvince if the administered district is not a province.
 func (a *Administration) CloseDistricts() error {
 	if a.file.Wards == nil {
 		return ui.ErrLeftToProvince
@@ -56,7 +58,11 @@ func (a *Administration) CloseDistricts() error {
 	return a.Render(status, "adminui/change.html", page)
 }
 
-// submitClosure records a closure whose preview the user has confirmed. Otherwise it returns that preview.
+// submitClosure previews or records a closure of the offices of several districts. If the user has confirmed a preview
+// of exactly these values, it records the closure and returns nil. Otherwise it does a dry run and returns the preview.
+//
+// Nothing is recorded if the form was held back (c.Withheld), for example because the session had expired.
+// submitClosure then returns c.Withheld together with the preview.
 func (c *change) submitClosure(closure admin.Closure) (*preview, error) {
 	if err := c.Check(); err != nil {
 		return nil, err

@@ -13,15 +13,18 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// trust is what somebody needs to trust the server's own certificate.
+// trust is the template data for instructions on installing the server's own root certificate in a browser. It is used
+// on the /trust page and on printed invitations.
 type trust struct {
-	Address string // of the page, which is served without TLS too
+	Address string // the URL of /trust over plain HTTP, which needs no certificate
 	Site    string
-	// Thumbprint is the SHA-1 of the root, which Windows shows. Other systems show the Fingerprint, its SHA-256.
+	// Thumbprint is the certificate's SHA-1 hash, which Windows displays. Fingerprint is its SHA-256 hash, which other
+	// systems display.
 	Thumbprint, Fingerprint string
 }
 
-// newTrust returns nil if the server has no certificate of its own.
+// newTrust returns the addresses and hashes that a user needs to install and verify the server's own root certificate.
+// It returns nil if the server has no such certificate.
 func newTrust(req *ui.Request) *trust {
 	if req.Root == nil {
 		return nil
@@ -38,6 +41,7 @@ func newTrust(req *ui.Request) *trust {
 	}
 }
 
+// inGroups formats a hash as upper-case hexadecimal, in groups of eight digits.
 func inGroups(sum []byte) string {
 	var groups []string
 	for group := range slices.Chunk(sum, 4) {
@@ -51,7 +55,8 @@ type trustPage struct {
 	*trust
 }
 
-// ShowTrust explains how to install the server's root certificate.
+// ShowTrust serves the page that explains how to install the server's own root certificate in a browser. It returns a
+// not-found error if the server has no such certificate.
 func ShowTrust(req *ui.Request) error {
 	if req.Root == nil {
 		return errNoRoot
@@ -60,7 +65,8 @@ func ShowTrust(req *ui.Request) error {
 	return req.Render(http.StatusOK, "adminui/trust.html", page)
 }
 
-// DownloadRoot sends the server's root certificate.
+// DownloadRoot responds with the server's own root certificate in DER format, so that a user can install it in a
+// browser. It returns a not-found error if the server has no such certificate.
 func DownloadRoot(req *ui.Request) error {
 	if req.Root == nil {
 		return errNoRoot

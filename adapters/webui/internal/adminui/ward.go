@@ -12,7 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// editWard changes the ward's name, its code and its chair.
+// editWard builds the form that edits a district's name, its code for case numbers, and its chair (the district's
+// leader). It applies the submitted values to c.file.
 func (c *change) editWard() error {
 	c.title = c.Tr("Name, code and chair")
 	name := c.Ask("ward", "text", c.Tr("Name on receipts"), c.file.Title.In(c.Lang)).Required()
@@ -28,7 +29,8 @@ func (c *change) editWard() error {
 	return nil
 }
 
-// askCode asks for the code with which the numbers of new cases begin.
+// askCode adds the input for the district's optional code, such as "H99.12.07", which is the prefix of new case
+// numbers. It stores the code in c.file in upper case, and marks the input if the code is invalid.
 func (c *change) askCode() *forms.Input {
 	in := c.Ask("code", "text", c.Tr("The office's code"), c.file.Code)
 	in.WithHint(c.Tr("Optional. Case numbers begin with this code, such as H99.12.07"))
@@ -39,17 +41,20 @@ func (c *change) askCode() *forms.Input {
 	return in
 }
 
-// chooseChair asks who the chair is. none is the title of the empty choice.
+// chooseChair adds the menu for choosing the chair, who leads the district. The current parameter is the id of the
+// officer to preselect. The none parameter is the label of the empty option.
 func (c *change) chooseChair(current, none string, people []view.Choice) *forms.Input {
 	return c.Choose("chair", c.Tr("Who is the chair?"), current, none, people).WithHint(
 		c.Tr("The chair can read and reassign the cases of all units, and send reminders about them."))
 }
 
-// committeeUnit is the id of the unit above all others, if the staff list names no such unit.
+// committeeUnit is the id that putUnder gives to the district's top unit, the People's Committee, if it has to create
+// that unit.
 const committeeUnit = "committee"
 
-// topUnit returns the unit that the chair heads: one that is part of no other, and is called the committee or else has
-// units below it. It returns nil if there is none.
+// topUnit returns the district's top unit, whose head is the chair (the district's leader). Only units without a parent
+// qualify. It prefers a unit that is titled "People's Committee", Viet Nam's local executive, and otherwise takes the
+// first unit that has subunits. It returns nil if neither exists.
 func (a *Administration) topUnit() *organisation.Unit {
 	var top *organisation.Unit
 	for i := range a.file.Units {
@@ -69,8 +74,9 @@ func (a *Administration) topUnit() *organisation.Unit {
 	return top
 }
 
-// putUnder makes an officer the head of the top unit, which it adds if need be. Units that were part of no other become
-// part of that one, except the outside bodies.
+// putUnder puts the district's units under the given chair, the officer who leads the district. It makes that officer
+// the head of the top unit, and creates the top unit if necessary. Every other unit without a parent becomes a subunit
+// of the top unit, except ui.OutsideUnit, which stands for bodies outside the district.
 func (c *change) putUnder(chair string) {
 	top := c.topUnit()
 	if top == nil {

@@ -11,8 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// auditedPeriod returns the first and the last day of the period in the URL. By default it ends today, and begins with
-// the month in which it ends.
+// auditedPeriod returns the first and last day of the period from which cases are sampled, as given by the URL
+// parameters "from" and "to". The last day defaults to today. The first day defaults to the start of the last day's
+// month.
 func auditedPeriod(req *ui.Request) (from, to calendar.Date, err error) {
 	to, err = dateParam(req, "to", req.Cal.DateOf(req.Now))
 	if err != nil {
@@ -23,7 +24,7 @@ func auditedPeriod(req *ui.Request) (from, to calendar.Date, err error) {
 	return from, to, err
 }
 
-// dateParam returns the date in a parameter of the URL, or fallback if the parameter is empty.
+// dateParam parses the named URL parameter as a date. It returns fallback if the parameter is missing or empty.
 func dateParam(req *ui.Request, name string, fallback calendar.Date) (calendar.Date, error) {
 	text := req.R.URL.Query().Get(name)
 	if text == "" {
@@ -36,7 +37,8 @@ func dateParam(req *ui.Request, name string, fallback calendar.Date) (calendar.D
 	return day, nil
 }
 
-// ShowSample draws a sample of the cases that a district opened in a period.
+// ShowSample serves a random sample of the cases that a district opened in a period, for an auditor to check by hand.
+// The URL parameter "sample" is the number of cases, and "seed" makes the sample reproducible.
 func ShowSample(req *ui.Request) error {
 	district, err := auditedDistrict(req)
 	if err != nil {
@@ -44,10 +46,11 @@ func ShowSample(req *ui.Request) error {
 	}
 
 	params := req.R.URL.Query()
-	size, _ := strconv.Atoi(params.Get("sample")) // text that is no number gives 0, which the engine refuses
+	size, _ := strconv.Atoi(params.Get("sample")) // invalid text gives 0, which the engine rejects
 	sample := view.Sampling{Seed: params.Get("seed"), Size: min(size, maxSample)}
-	// "entries" is a length of the district's log, as a seal states it. The draw reads only the entries up to there, so
-	// that later entries do not change the sample.
+	// The optional parameter "entries" is a length of the district's log. The sample then ignores later entries, so
+	// that new activity cannot change it. An auditor takes the length from a checkpoint, which is a signed hash of that
+	// log.
 	if entries := params.Get("entries"); entries != "" {
 		if sample.UpTo, err = view.ParsePositions(district + ":" + entries); err != nil {
 			return err
@@ -74,7 +77,7 @@ func ShowSample(req *ui.Request) error {
 	}
 
 	firstDay := zone.Format(query.Opened.From, "{date}")
-	lastDay := zone.Format(query.Opened.Until.Add(-calendar.Tick), "{date}") // Until is not part of the range
+	lastDay := zone.Format(query.Opened.Until.Add(-calendar.Tick), "{date}") // Until is exclusive
 	page := caselist.Page{Layout: req.NewLayout(req.Tr("A sample of cases"), "/audit")}
 	for i := range found.Cases {
 		page.Rows = append(page.Rows, caselist.NewRow(req, &found.Cases[i]))
@@ -85,5 +88,5 @@ func ShowSample(req *ui.Request) error {
 	return req.Render(http.StatusOK, "caselist/list.html", page)
 }
 
-// maxSample is the largest sample that a page shows.
+// maxSample is the maximum number of cases in a sample.
 const maxSample = 500

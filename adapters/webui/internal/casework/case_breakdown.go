@@ -13,19 +13,22 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// breakdownTable is the data of the template "caseAccount", which shows the arithmetic of a case's time.
+// breakdownTable is the data for the template "caseBreakdown". The table shows how much time each step of a case used.
+// Shares says how much delay each party caused. Rulings lists the decisions by which a unit's head excused a delay or
+// charged it to a unit.
 type breakdownTable struct {
 	Rows []breakdownRow
-	// Waiting is the time that is nobody's, or nil if there is none.
+	// Waiting is the row for waiting time that counts against nobody, or nil if there was none.
 	Waiting *breakdownRow
-	// Late is "" for a punctual case.
+	// Late says how late the case is. It is "" if the case is on time.
 	Late    string
 	Shares  []shareLine
 	Notes   []string
 	Rulings []forms.RulingLine
 }
 
-// breakdownRow is one step of a case, or of one of its requests.
+// breakdownRow is a row in the table of where a case's time went. It compares the time that one step used with the time
+// allowed, and says who caused any overrun.
 type breakdownRow struct {
 	Title, Note            string
 	Used, Allowed, Overrun string
@@ -33,26 +36,31 @@ type breakdownRow struct {
 	Charges                []chargeLine
 	Spans                  []spanLine
 	Requests               []requestRows
-	RuleURL                string // "" unless the user may rule on some of its time
+	RuleURL                string // the form to excuse the delay or charge it to a unit; "" if the user may not do so
 }
 
-// requestRows is a request inside the wait of its parent. It has no rows if it cannot be read.
+// requestRows shows how another office spent its time on a request, which is a child case sent to that office. The rows
+// are nested under the step in which the parent case waited for the answer. Rows is empty if the request cannot be
+// read.
 type requestRows struct {
 	Title string
 	Rows  []breakdownRow
 }
 
+// chargeLine says how much of a step's overrun one party caused, and why.
 type chargeLine struct{ Party, Hours, Why string }
 
+// spanLine is one interval of the time that a step used.
 type spanLine struct{ Period, Hours, Text string }
 
+// shareLine says how much of a case's lateness one party caused.
 type shareLine struct {
 	Party, Hours, Percent string
 	Value                 float64 // Percent as a number
 }
 
-// newBreakdownTable returns nil if the case is shown without its account, as it is to the desk of another district, or if
-// the account covers no time yet.
+// newBreakdownTable builds the table that shows how much time each step of a case used, and who caused any delay. It
+// returns nil if there is no time to show yet, or if the user may not see these figures.
 func newBreakdownTable(req *ui.Request, c *view.CaseDetail) *breakdownTable {
 	breakdown := c.Breakdown
 	if breakdown == nil || len(breakdown.Spans) == 0 {
@@ -69,7 +77,7 @@ func newBreakdownTable(req *ui.Request, c *view.CaseDetail) *breakdownTable {
 		table.Waiting.Spans = spanLines(req, waiting, c.Zone)
 	}
 
-	isLate := len(breakdown.Shares) > 0 // the shares divide the lateness, so a punctual case has none
+	isLate := len(breakdown.Shares) > 0 // a case that is on time has no shares
 	if isLate {
 		table.Late = render.Lateness(breakdown, req.Lang)
 	}
@@ -91,7 +99,8 @@ func breakdownRows(req *ui.Request, breakdown *view.TimeBreakdown, zone calendar
 	return rows
 }
 
-// newBreakdownRow returns the row of a step, with the rows of the requests to other offices that it waited for.
+// newBreakdownRow formats the time that one step of a case used and was allowed, and who caused any overrun. If the
+// step waited for requests to other offices, the steps of those requests become nested rows.
 func newBreakdownRow(req *ui.Request, step *view.BreakdownRow, zone calendar.Zone) breakdownRow {
 	row := breakdownRow{Title: step.Title, Note: step.Note, IsOver: step.OverrunSeconds > 0}
 	row.Used, row.Allowed, row.Overrun = render.RowFigures(step, req.Lang)
@@ -99,7 +108,7 @@ func newBreakdownRow(req *ui.Request, step *view.BreakdownRow, zone calendar.Zon
 	for _, charge := range step.Charges {
 		row.Charges = append(row.Charges, chargeLine{charge.Party.Title, req.Hours(charge.Seconds), charge.Why})
 	}
-	if row.IsOver { // a step within its allowance has nothing to check
+	if row.IsOver { // list the intervals only if there is an overrun to check
 		row.Spans = spanLines(req, step, zone)
 	}
 
@@ -121,7 +130,9 @@ func spanLines(req *ui.Request, step *view.BreakdownRow, zone calendar.Zone) (li
 	return lines
 }
 
-// offerRulings links to the form from each row that the user may rule on, and each ruling that they may revoke.
+// offerRulings adds the links for rulings to the table of where a case's time went. A ruling is a head's decision to
+// excuse a delay or to charge it to a unit. Each row on which the user may rule gets a link to a prefilled form. Each
+// existing ruling that the user may revoke gets a link to do so.
 func (t *breakdownTable) offerRulings(c *view.CaseDetail) {
 	for i, step := range c.Breakdown.Steps {
 		if step.Ruling == nil {

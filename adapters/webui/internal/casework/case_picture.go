@@ -10,20 +10,24 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// picture is the data of the template "picture", which shows where the time of a case went.
+// picture is the data for the template "picture", a timeline chart that shows where a case spent its time.
 type picture struct {
-	Heading      string // left out if empty
+	Heading      string // omitted from the page if empty
 	Wide, Narrow template.HTML
-	Facts        []string // what the drawings show, for screen readers
+	Facts        []string // the chart's content as text, for screen readers
 }
 
-// newPicture draws a case for wide screens and for phones. It returns nil if there is nothing to draw.
+// newPicture returns the timeline chart of c, or nil if there is nothing to draw. Each bar links to a view of the case
+// at the bar's journal entry.
 func newPicture(req *ui.Request, c *view.CaseDetail) *picture {
 	return DrawPicture(req, c, ui.CaseURL(c.Number)+"?entry=")
 }
 
-// DrawPicture is newPicture with bars that link to entryURL and the number of their entry. If entryURL is "", they are
-// no links.
+// DrawPicture draws the timeline chart of c as SVG, once for wide screens and once for phones. It returns nil if there
+// is nothing to draw.
+//
+// Each bar links to entryURL followed by the number of the bar's journal entry. If entryURL is "", the bars have no
+// links.
 func DrawPicture(req *ui.Request, c *view.CaseDetail, entryURL string) *picture {
 	timeline := c.Timeline
 	timeline.EntryURL = entryURL
@@ -40,7 +44,8 @@ func DrawPicture(req *ui.Request, c *view.CaseDetail, entryURL string) *picture 
 	}
 }
 
-// isLateOrPassedRound reports whether the picture of a case is worth the room that it takes from the work.
+// isLateOrPassedRound reports whether c is late, has gone round in a loop, or shows signs of buck-passing between
+// offices. The timeline chart is most useful for such a case, so the page collapses the chart for any other.
 func isLateOrPassedRound(c *view.CaseDetail) bool {
 	isLate := c.AnyOverdue || c.Timeline.IsOverdue || len(ui.Deref(c.Breakdown).Shares) > 0
 	isPassing := func(f view.Finding) bool { return f.Family == finding.BuckPassing }

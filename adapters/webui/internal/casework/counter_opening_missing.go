@@ -12,10 +12,10 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// An incomplete application is recorded too, so that nobody is sent away without a trace. Its opening names the
-// missing documents, and the applicant leaves with the printed request for them.
+// This file handles applications that lack required documents. They are recorded as cases too, so that no applicant is
+// sent away without a trace. The applicant leaves with a printed request for the missing documents.
 
-// The controls of the opening form that ask for the missing documents.
+// Names of the controls in the application form that request missing documents.
 const (
 	askForMissingButton = "ask_for_missing"
 	missingReasonField  = "missing_reason"
@@ -31,30 +31,36 @@ var errMissingAndEarlier = &errs.Error{
 	Message: i18n.T("clear the earlier time of receipt, and request the missing documents first; then correct the time of receipt on the case's page"),
 }
 
-// askForMissing makes the opening of a posted form an incomplete one, or says why it cannot be.
+// askForMissing amends the command that opens a case, so that it also asks the applicant to bring missing documents.
+// The lacks parameter lists their names. The reason to print on the request comes from the posted form.
+//
+// It returns an error for the clerk if no document is missing, or if the time of receipt is backdated.
 func askForMissing(opening *engine.Opening, lacks []string, form url.Values) error {
 	if len(lacks) == 0 {
 		return errNothingMissing
 	}
-	// An opening has one reason. That of a late entry is for the head, and that of the request is for the applicant.
+	// An opening has only one reason. Backdating needs a reason for the unit's head, and the request needs a different
+	// reason for the applicant.
 	if opening.Received != "" {
 		return errMissingAndEarlier
 	}
 
 	opening.Input[engine.KeyLacks] = lacks
-	if form.Has(missingReasonField) { // it is left out if the opening asks for a reason itself
+	if form.Has(missingReasonField) { // the field is absent if the procedure's form has its own reason field
 		opening.Input[engine.KeyReason] = strings.TrimSpace(form.Get(missingReasonField))
 	}
 	return nil
 }
 
-// missingReason returns the reason that the form shows for its request: what the user has typed, or a usual one.
+// missingReason returns the text with which to prefill the reason on a request for missing documents. It is the text
+// that the user has posted, or else a standard sentence.
 func missingReason(req *ui.Request) string {
 	typed := strings.TrimSpace(req.R.PostFormValue(missingReasonField))
 	return cmp.Or(typed, req.Tr("The application lacks required documents"))
 }
 
-// missingDocuments returns the required documents that the posted opening has neither on paper nor as a file.
+// missingDocuments returns the names of the required documents that are missing from the posted application form. A
+// document is missing if it is neither ticked as received on paper nor attached as a file.
 func missingDocuments(req *ui.Request, procedure string) (names []string, err error) {
 	form, err := openingForm(req, procedure, req.R.PostForm)
 	if err != nil {

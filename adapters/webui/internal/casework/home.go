@@ -9,7 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ShowHome shows the work list. After a sign-in, it sends the user to the page of their job.
+// ShowHome serves "/", the list of cases that wait for the user. On the first request after a sign-in, it instead
+// redirects to the page that best suits the user's job.
 func ShowHome(req *ui.Request) error {
 	if !req.R.URL.Query().Has(web.SignedInParameter) {
 		return showMyWork(req)
@@ -22,10 +23,11 @@ func ShowHome(req *ui.Request) error {
 	return req.Redirect(address)
 }
 
-// landingURL returns the page on which the user begins.
+// landingURL returns the URL of the page to show after a sign-in, which depends on the user's job. Clerks start at the
+// counter, and caseworkers at their worklist. Administrators, auditors and managers each start at their own overview.
 func landingURL(req *ui.Request) (string, error) {
-	// A user who receives applications from the public begins at the counter. Being able to open only internal tasks or
-	// confidential cases does not count, because that is no counter work.
+	// Only procedures for the public count here, because opening internal tasks or confidential cases is not counter
+	// work.
 	receivesApplications := slices.ContainsFunc(req.Home.Procedures, func(p view.DistrictProcedure) bool {
 		return p.MayOpen && p.IsForPublic
 	})
@@ -44,17 +46,18 @@ func landingURL(req *ui.Request) (string, error) {
 		return "/", nil
 	case req.Can(auth.OpDistrictLoad, district): // the user is an administrator
 		return "/admin", nil
-	// Every head may audit too, but only an auditor may export. A chair is better served by the overview.
+	// Identify auditors by the right to export. Heads may audit too, but the overview suits them better.
 	case req.Can(auth.OpAuditExport, district):
 		return "/audit", nil
 	case req.Can(auth.OpReport, district):
 		return "/city", nil
 	}
-	return "/", nil // the work list is shown even to a user who has none of these rights
+	return "/", nil
 }
 
-// worksOnCases reports whether the user has a role in a procedure of their district, or has work that needs no such
-// role: a child case, such as another district's request.
+// worksOnCases reports whether the user is a caseworker, and so should start at the worklist after signing in. A
+// caseworker has a role in one of the district's procedures. A user without such a role also counts if their worklist
+// has a child case, such as a request from another district.
 func worksOnCases(req *ui.Request) (bool, error) {
 	if slices.ContainsFunc(req.Home.Procedures, func(p view.DistrictProcedure) bool { return hasRoleIn(req, p) }) {
 		return true, nil
@@ -67,7 +70,8 @@ func worksOnCases(req *ui.Request) (bool, error) {
 	return slices.ContainsFunc(work, func(c *view.ListedCase) bool { return c.Parent != nil }), nil
 }
 
-// hasRoleIn reports whether the user has one of a procedure's roles, in a unit that the procedure binds to that role.
+// hasRoleIn reports whether the user takes part in procedure p. The user must hold one of the procedure's roles, in a
+// unit to which the district has assigned that role.
 func hasRoleIn(req *ui.Request, p view.DistrictProcedure) bool {
 	for _, unit := range req.Home.Units {
 		for role, bound := range p.Roles {

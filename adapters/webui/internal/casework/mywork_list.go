@@ -9,24 +9,26 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// workList is a part of the user's work: a tab of the desk, or a section of the counter.
+// workList is one paginated list of the user's cases: a tab of the "My work" page, or a section of the counter page.
 type workList struct {
-	Name, Title string // Name is the value of the parameter "tab"
+	Name, Title string // Name is the value of the URL parameter "tab"
 	Cases       []*view.WorklistCase
 
-	// These describe the page that is shown.
+	// These fields describe the current page of the list.
 	Rows                 []caselist.Row
 	PreviousURL, NextURL string
-	Remaining            int // the number of cases after the page
+	Remaining            int // the number of cases on later pages
 }
 
-// worklistWork returns the outline of the user's work, or an ErrDenied if their post does not handle cases.
+// worklistWork returns the user's worklist, a compact index of all the cases that wait for the user. Use readWork to
+// load the details of the cases to display. The error is ErrDenied if the user's job does not involve cases.
 func worklistWork(req *ui.Request) (view.Worklist, error) {
 	found, err := caselist.FindCases(req, req.Client, view.Query{Mine: req.User.Officer, Worklist: true})
 	return found.Worklist, err
 }
 
-// requestedRow returns the index of the row that the request asks for. It is 0 if the request is for another list.
+// requestedRow returns the index in list.Cases of the row that the request's "from" parameter selects, for pagination.
+// The index is clamped to the list. It is 0 if the request's "tab" parameter names a different list.
 func requestedRow(req *ui.Request, list *workList) int {
 	position := req.ListPosition()
 	if position.Has("tab") && position.Get("tab") != list.Name {
@@ -36,7 +38,9 @@ func requestedRow(req *ui.Request, list *workList) int {
 	return max(0, min(row, len(list.Cases)-1))   // the list may have shrunk since the link was made
 }
 
-// turnTo returns the cases of the page that has a row, and links the list to the pages before and after it.
+// turnTo returns the page of l.Cases that contains the given row. For example, row 25 with a pageSize of 20 gives the
+// cases at indexes 20 to 39. It also sets l.Remaining, l.PreviousURL and l.NextURL. Those links use the given URL path,
+// such as "/reception".
 func (l *workList) turnTo(path string, row, pageSize int) []*view.WorklistCase {
 	from := row - row%pageSize
 	shown := ui.FirstN(l.Cases[from:], pageSize)
@@ -50,7 +54,9 @@ func (l *workList) turnTo(path string, row, pageSize int) []*view.WorklistCase {
 	return shown
 }
 
-// readWork reads outlined cases with their applicants, moves and latest entries. It omits any that is damaged.
+// readWork loads the details that are needed to display the given worklist cases: their applicants, available actions
+// and latest journal entries. The order is preserved. Cases that cannot be read, such as those with damaged data, are
+// omitted.
 func readWork(req *ui.Request, outlined []*view.WorklistCase) (cases []*view.ListedCase, err error) {
 	if len(outlined) == 0 { // a query without IDs would list all cases
 		return nil, nil
@@ -67,7 +73,7 @@ func readWork(req *ui.Request, outlined []*view.WorklistCase) (cases []*view.Lis
 
 	cases = make([]*view.ListedCase, len(outlined))
 	for i := range doc.Cases {
-		// Only the outline says why a case concerns the user.
+		// Copy the fields that say why the case concerns the user, because a query by ID does not set them.
 		c := &doc.Cases[i]
 		at := slices.Index(query.IDs, c.ID)
 		c.Why = &outlined[at].Why

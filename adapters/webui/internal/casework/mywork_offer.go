@@ -13,14 +13,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// bulkOffer is what can be done to one or more cases as part of a selection.
+// bulkOffer lists the actions that the user can apply to several selected cases at once.
 type bulkOffer struct {
-	Events   []view.Choice // those that need no further input
-	Officers []view.Choice // to whom the cases can be assigned
-	Units    []view.Choice // to which they can be forwarded
+	Events   []view.Choice // the actions that need no further input
+	Officers []view.Choice // the officers to whom the cases can be assigned
+	Units    []view.Choice // the units to which the cases can be forwarded
 }
 
-// offerOf returns what the user can do to a case as part of a selection, and for whom they would send its Events.
+// offerOf returns the actions that the user can apply to c when several cases are selected at once.
+//
+// The user may be standing in for an absent officer, the principal. The second result is that officer's ID, or "" if
+// the user acts in their own name. The first event in offer.Events determines the principal, and events on behalf of
+// anybody else are omitted.
 func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
 	for i := range c.Next {
 		option := &c.Next[i]
@@ -38,8 +42,11 @@ func offerOf(c *view.ListedCase) (offer bulkOffer, principal string) {
 	return offer, principal
 }
 
-// isBulkEvent reports whether an option can be sent to several cases as it is. A move that carries the case's own
-// reason cannot, and an ending without a result must be considered case by case.
+// isBulkEvent reports whether an action can be applied to several cases with one click. Claiming, releasing and the
+// assignee's own transitions qualify, if they need no input.
+//
+// Two kinds of transition are excluded, because the user must consider each case: one that issues a proposed refusal
+// (option.Reason is set), and one that ends the case without a result (option.Ends is set).
 func isBulkEvent(c *view.Case, option *view.Option) bool {
 	if forms.NeedsInput(option) || option.Reason != "" || len(option.Ends) > 0 {
 		return false
@@ -47,9 +54,10 @@ func isBulkEvent(c *view.Case, option *view.Option) bool {
 	return forms.IsAssigneeTransition(c, option) || option.Event == engine.Claim || option.Event == engine.Release
 }
 
-// anyOffer returns what at least one of the cases allows.
+// anyOffer returns the bulk actions that at least one of the cases allows. The list of cases uses it to build its
+// action bar before the user has selected anything.
 func anyOffer(cases []*view.ListedCase) (all bulkOffer) {
-	titles := map[string][]string{} // by event
+	titles := map[string][]string{} // the distinct titles of each event
 	for _, c := range cases {
 		offer, _ := offerOf(c)
 		all.Events = uniteChoices(all.Events, offer.Events)
@@ -63,18 +71,19 @@ func anyOffer(cases []*view.ListedCase) (all bulkOffer) {
 		}
 	}
 
-	// Procedures give one event different titles, such as "Sign" and "Certify", and one button then does both.
+	// Procedures can give the same event different titles. Join them, as in "Sign / Certify", because one button does
+	// both.
 	for i, event := range all.Events {
 		all.Events[i].Title = strings.Join(titles[event.Value], " / ")
 	}
 
-	// The moves of procedures come before built-in events, such as a claim.
+	// List the procedures' own transitions before built-in events such as claiming.
 	rank := func(event view.Choice) int { return ui.Btoi(!journal.BuiltinTitle(event.Value).IsZero()) }
 	slices.SortStableFunc(all.Events, func(a, b view.Choice) int { return rank(a) - rank(b) })
 	return all
 }
 
-// commonOffer returns what every one of the cases allows.
+// commonOffer returns the bulk actions that all of the cases allow.
 func commonOffer(cases []*view.ListedCase) bulkOffer {
 	common := anyOffer(cases)
 	for _, c := range cases {
@@ -86,7 +95,8 @@ func commonOffer(cases []*view.ListedCase) bulkOffer {
 	return common
 }
 
-// only returns the part of an offer that concerns one event.
+// only narrows the offered bulk actions to the one that the user has chosen. For forwarding, the result has just the
+// destination units. For any other event, it has just the matching element of Events, if there is one.
 func (o bulkOffer) only(event string) bulkOffer {
 	if event == engine.Forward {
 		return bulkOffer{Units: o.Units}
@@ -94,7 +104,7 @@ func (o bulkOffer) only(event string) bulkOffer {
 	return bulkOffer{Events: intersectChoices(o.Events, []view.Choice{{Value: event}})}
 }
 
-// uniteChoices appends the choices of b whose values a lacks.
+// uniteChoices returns the union of two lists of choices, compared by Value. It appends to the first list.
 func uniteChoices(a, b []view.Choice) []view.Choice {
 	for _, c := range b {
 		if !forms.HasChoice(a, c.Value) {
@@ -104,12 +114,14 @@ func uniteChoices(a, b []view.Choice) []view.Choice {
 	return a
 }
 
-// intersectChoices returns the choices of a whose values b has too.
+// intersectChoices returns the choices in the first list whose Value also occurs in the second list. Neither list is
+// modified.
 func intersectChoices(a, b []view.Choice) []view.Choice {
 	return slices.DeleteFunc(slices.Clone(a), func(c view.Choice) bool { return !forms.HasChoice(b, c.Value) })
 }
 
-// newRowCheckbox returns the check box of a case.
+// newRowCheckbox returns the check box that selects c for a bulk action. The check box carries the actions that c
+// allows, as JSON. The page's script reads them in order to show only the actions that all ticked cases allow.
 func newRowCheckbox(c *view.ListedCase, isChecked bool) *caselist.RowCheckbox {
 	offer, principal := offerOf(c)
 	titles := map[string]string{}
@@ -123,7 +135,7 @@ func newRowCheckbox(c *view.ListedCase, isChecked bool) *caselist.RowCheckbox {
 		titles[engine.Forward] = ""
 	}
 
-	offers, _ := json.Marshal(titles) // a map of strings cannot fail
+	offers, _ := json.Marshal(titles) // marshalling a map of strings cannot fail
 	selected := selectedCase{number: c.Number, etag: c.ETag, principal: principal}
 	return &caselist.RowCheckbox{Value: selected.String(), Offers: string(offers), IsChecked: isChecked}
 }

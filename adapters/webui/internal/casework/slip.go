@@ -15,24 +15,27 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// slipPage shows an official slip or the logbook for printing. Their layout and wording
-// are prescribed by law.
+// slipPage is the template data for printing a slip (an official form, such as a receipt) or the district's logbook of
+// cases. The law prescribes the layout and wording of both.
 type slipPage struct {
 	ui.Layout
 	slip.Sheet
 	CaseURL string // "" for the logbook
-	// IsAtCounter is set if the applicant waits for the slip. It then prints itself, and leads on to the next person.
+	// IsAtCounter reports that the applicant is waiting for the slip. The page then opens the print dialogue at once,
+	// and has a link for serving the next person.
 	IsAtCounter bool
-	// Next is the move that the user can make at once, from the receipt.
+	// Next is the button for the case's next transition. It is set only on a receipt, and only if the transition needs
+	// no input.
 	Next *ui.TransitionButton
-	// CorrectURL is set on a receipt, where a mistake is often noticed first, if the user can correct the case.
+	// CorrectURL links to the form for correcting the case, if the user may do so. It is set only on a receipt, where
+	// mistakes are often noticed first.
 	CorrectURL string
 
-	// For the logbook: On is the day or month shown, and Month the month that contains it.
+	// These fields are for the logbook. On is the day or month that is shown, and Month is the month that contains it.
 	On, Month, NextURL string
 }
 
-// slipTitles holds the titles of slips for page titles.
+// slipTitles gives the page title for each kind of slip (printable form).
 var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipReceipt:    i18n.T("Receipt"),
 	view.SlipSupplement: i18n.T("Supplement request"),
@@ -45,19 +48,21 @@ var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipLogbook:    i18n.T("Case logbook"),
 }
 
-// atCounterParam marks the address of a slip that the counter has just issued. A receipt needs no such mark.
+// atCounterParam is the URL parameter that says that the applicant is waiting at the counter for a slip, so that it is
+// printed at once. Receipts are printed at once without it.
 const atCounterParam = "at-counter"
 
-// ShowSlip renders a slip of a case for printing.
+// ShowSlip serves a printable slip (an official form, such as a receipt) for a case. The URL path names the case and
+// the kind of slip. The optional parameter "entry" selects the journal entry that issued the slip; the default is the
+// latest slip of that kind.
 func ShowSlip(req *ui.Request) error {
 	ref := req.R.PathValue("case")
 	kind := view.SlipKind(req.R.PathValue("slip"))
 	title, known := slipTitles[kind]
-	if !known || kind == view.SlipLogbook { // the logbook belongs to no case; ShowLogbook serves it
+	if !known || kind == view.SlipLogbook { // the logbook does not belong to a case; see ShowLogbook
 		return ui.ErrNoPage
 	}
 
-	// If entry is missing or is no number, seq is 0, which means the latest slip.
 	seq, _ := strconv.ParseInt(req.R.URL.Query().Get("entry"), 10, 64)
 	filled, err := req.Client.Slip(req.Ctx(), engine.SlipQuery{Kind: kind, Case: ref, Entry: seq})
 	if err != nil {
@@ -65,7 +70,7 @@ func ShowSlip(req *ui.Request) error {
 	}
 
 	site := req.SiteURL()
-	if req.IsInternal { // applicants cannot reach this server, so the slip must not send them to its look-up
+	if req.IsInternal { // applicants cannot reach this server, so do not print its address
 		site = ""
 	}
 	sheet, err := slip.New(&filled, site)
@@ -73,8 +78,8 @@ func ShowSlip(req *ui.Request) error {
 		return err
 	}
 	page := slipPage{Layout: req.NewLayout(title.In(req.Lang), ""), Sheet: sheet}
-	page.CaseURL = ui.CaseURL(ref) // the slip of a child case may carry the number of the applicant's case instead
-	// The applicant is assumed to be waiting for a receipt. For any other slip, the URL has to say so.
+	page.CaseURL = ui.CaseURL(ref) // use ref, because a child case's slip may show the number of the applicant's case
+	// Assume that the applicant is waiting for a receipt. For any other slip, the URL must say so.
 	page.IsAtCounter = kind == view.SlipReceipt || req.R.URL.Query().Has(atCounterParam)
 
 	if kind == view.SlipReceipt {
@@ -85,7 +90,9 @@ func ShowSlip(req *ui.Request) error {
 	return req.Render(http.StatusOK, "casework/slip.html", page)
 }
 
-// addReceiptActions offers beside a receipt to correct the case, and to make its next move if that needs no input.
+// addReceiptActions adds two shortcuts to the page that prints a case's receipt, if the user may use them. One is a
+// link for correcting the case. The other is a button for the case's next transition, provided that the transition
+// needs no input and the case is not waiting.
 func addReceiptActions(req *ui.Request, page *slipPage, ref string) error {
 	c, err := req.Client.Case(req.Ctx(), ref)
 	if err != nil {
@@ -106,7 +113,8 @@ func addReceiptActions(req *ui.Request, page *slipPage, ref string) error {
 // logbookPageSize is the number of cases on a page of the logbook.
 const logbookPageSize = 200
 
-// ShowLogbook shows one page of the district's logbook of cases for a day or a month (?on). The default is today.
+// ShowLogbook serves one page of the printable logbook of the district's cases. The URL parameter "on" selects a day,
+// or a month such as "2026-10". The default is today.
 func ShowLogbook(req *ui.Request) error {
 	query := req.R.URL.Query()
 	on := cmp.Or(query.Get("on"), req.Cal.DateOf(req.Now).String())
@@ -115,7 +123,7 @@ func ShowLogbook(req *ui.Request) error {
 		return err
 	}
 
-	first, _ := strconv.Atoi(query.Get("first")) // without a number, the rows count from 1
+	first, _ := strconv.Atoi(query.Get("first")) // the number of the first row; defaults to 1
 	page := slipPage{
 		Layout: req.NewLayout(slipTitles[view.SlipLogbook].In(req.Lang), ""),
 		On:     on,
@@ -134,7 +142,7 @@ func ShowLogbook(req *ui.Request) error {
 	}
 	req.NoteDamaged(page.Slip.Damaged)
 
-	// The logbook has further rows. The link passes on the number of the next one, so that the count goes on.
+	// Pass the next row number in the link, so that the numbering continues on the next page.
 	if cursor := page.Slip.Next; cursor != "" {
 		nextFirst := strconv.Itoa(page.First + len(page.Slip.Cases))
 		page.NextURL = ui.BuildURL("/register", url.Values{"on": {on}, "after": {cursor}, "first": {nextFirst}})
@@ -142,7 +150,8 @@ func ShowLogbook(req *ui.Request) error {
 	return req.Render(http.StatusOK, "casework/slip.html", page)
 }
 
-// parseDayOrMonth reads a date, or a month such as "2026-10". It returns the first day and the day after the last.
+// parseDayOrMonth parses a date or a month, and returns it as a range of days that excludes until. For example,
+// "2026-10" gives 1 October and 1 November 2026.
 func parseDayOrMonth(req *ui.Request, text string) (from, until calendar.Date, err error) {
 	if day, isDay := req.Cal.Zone().ParseDate(text); isDay {
 		return day, day + 1, nil

@@ -20,7 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// adoptPage puts published versions in force, or withdraws them. It shows what that does before it is confirmed.
+// adoptPage is the template data for the page on which an administrator adopts procedures (puts them in force in
+// districts) or withdraws them. The page previews the effect before the user confirms.
 type adoptPage struct {
 	ui.Layout
 	RolloutPart
@@ -28,31 +29,34 @@ type adoptPage struct {
 	Withdraws bool
 	Notice    *ui.Banner
 	On        *forms.Input
-	LeftOut   *forms.Input // nil unless the subject is a batch
-	Schedule  *Schedule    // nil unless the subject is one procedure, of which a version is scheduled
+	LeftOut   *forms.Input // check boxes for excluding procedures; nil unless the page offers a list of them
+	Schedule  *Schedule    // nil unless a single procedure is being adopted and it has a scheduled version
 }
 
-// RolloutPart is the questions of an adoption, with its preview or its result.
+// RolloutPart is the part of a page that puts procedures in force in districts (an adoption). It holds the questions
+// for the user, and the preview or the result. [RollOut] fills it in.
 type RolloutPart struct {
-	Where    *forms.Input   // nil if there is only one district
-	Bindings []*forms.Input // one for each role that the standard does not bind
-	Variant  *forms.Input   // asked if two procedures have one code
-	Problems []string       // the reasons for asking that
+	Where    *forms.Input   // the choice of districts; nil if the user's own is the only one
+	Bindings []*forms.Input // a choice of units for each role that has no unit yet
+	Variant  *forms.Input   // a check box that lets two procedures share one national code; usually nil
+	Problems []string       // the errors that explain why Variant is shown
 
 	Versions   []versionLink
 	Wards      int
-	Named      int // the procedures of an import or a batch
-	Unplaced   int // those of them that the adoption brings to no ward
+	Named      int // the number of procedures requested, if they were given as a list
+	Unplaced   int // how many of those procedures would be in force in no district
 	Outcome    *EffectPart
-	Migrations []view.Choice // links, for the open cases that stay behind
-	// Previewed stands for the answers and the versions that Outcome is about. It is "" if they cannot be confirmed.
+	Migrations []view.Choice // links for migrating the open cases that stay on a replaced version
+	// Previewed is the digest of the preview in Outcome, which the confirm button posts back. It is "" if there is
+	// nothing to confirm.
 	Previewed string
-	Stale     *ui.Banner // set if another preview was confirmed
+	Stale     *ui.Banner // a warning that the user's confirmation was not accepted, or nil
 	IsDone    bool
 }
 
-// Adopt previews the adoption of what the URL names or, with ?withdraw, its withdrawal. It makes the change once the
-// form confirms the preview.
+// Adopt serves the page on which an administrator puts published procedures in force in districts. The URL selects the
+// procedures. With the URL parameter "withdraw", the page withdraws them instead. Adopt only shows a preview until the
+// user confirms that preview.
 func Adopt(req *ui.Request) error {
 	if err := req.Client.Can(req.Ctx(), auth.OpProcedureAdopt, req.User.District); err != nil {
 		return err
@@ -81,11 +85,11 @@ func Adopt(req *ui.Request) error {
 		status, page.Notice = RolloutRejection(req, err)
 	case err != nil:
 		return err
-	default: // Stale is nil unless RollOut has turned a confirmation down
+	default: // Stale is nil unless RollOut rejected a confirmation
 		page.Notice = page.Stale
 	}
 
-	// The schedule is read after the adoption, so that it leads on to a version that is still to be put in force.
+	// Read the schedule after the adoption, so that it shows which versions still need to be put in force.
 	if adoption.Procedure != "" && !page.Withdraws {
 		all, err := req.Client.Procedures(req.Ctx())
 		if err != nil {
@@ -101,7 +105,16 @@ var errBatchIsGone = &errs.Error{
 	Message: i18n.T("these procedures have been put in force or withdrawn meanwhile; see the catalogue"),
 }
 
-// adoptionInURL returns what the URL names: a version, a decision, shipped procedures, a batch, or else all that waits.
+// adoptionInURL returns the procedure versions that the URL asks to put in force, and describes them in page.Subject.
+// The URL can select:
+//
+//   - the versions that an official decision issued (parameter "number");
+//   - one procedure (the name in the path, and parameter "version");
+//   - procedures that are built into the program (parameter "shipped");
+//   - a group of versions from the catalogue page (parameter "batch").
+//
+// The default is all versions that are waiting to be adopted. Unless the URL selects a decision or one procedure, the
+// user can exclude procedures with the check boxes in page.LeftOut.
 func adoptionInURL(req *ui.Request, page *adoptPage, form *forms.Inputs) (adoption admin.Adoption, err error) {
 	query := req.R.URL.Query()
 	if decision := query.Get("number"); decision != "" {
@@ -144,7 +157,8 @@ func adoptionInURL(req *ui.Request, page *adoptPage, form *forms.Inputs) (adopti
 	return adoption, nil
 }
 
-// IsRolloutRefusal reports whether an error of an adoption is shown on its page.
+// IsRolloutRefusal reports whether an error from [RollOut] should be shown in a banner above the form, instead of on a
+// separate error page.
 func IsRolloutRefusal(err error) bool {
 	return forms.IsRefusal(err) ||
 		errors.Is(err, errs.ErrDenied) ||
@@ -152,7 +166,8 @@ func IsRolloutRefusal(err error) bool {
 		errors.Is(err, errs.ErrUnavailable)
 }
 
-// RolloutRejection is [ui.Request.Rejection] with a line for each reason why an adoption is refused.
+// RolloutRejection returns the HTTP status and the error banner for a failed attempt to put procedures in force. The
+// first line of the error's message becomes the banner's heading. Each further line is listed as a separate reason.
 func RolloutRejection(req *ui.Request, err error) (int, *ui.Banner) {
 	status, notice := req.Rejection(err)
 	heading, reasons, _ := strings.Cut(req.ReasonOf(err), "\n")
@@ -163,17 +178,22 @@ func RolloutRejection(req *ui.Request, err error) (int, *ui.Banner) {
 	return status, notice
 }
 
-// RollOut previews an adoption. It makes it only if the form is valid and confirms that preview.
+// RollOut previews an adoption, and carries it out once the user has confirmed. An adoption puts procedures in force in
+// districts. RollOut stores the questions for the user and the adoption's effect in *part, for the page to display.
+//
+// It makes the change, and sets part.IsDone, only if the posted form is valid and confirms a preview that is still
+// accurate. If the user must first answer a question, such as which unit takes a role, RollOut returns nil without a
+// preview.
 func RollOut(req *ui.Request, part *RolloutPart, form *forms.Inputs, adoption admin.Adoption) error {
 	effect, err := previewAdoption(req, part, form, &adoption)
 	part.Versions = versionLinks(effect)
 	isUnanswered := func(in *forms.Input) bool { return in.IsRequired && in.Value() == "" }
 	if slices.ContainsFunc(part.Bindings, isUnanswered) {
-		return nil // err says that roles are unbound, for which the page asks instead
+		return nil // err may only say that roles lack units, so let the page ask for them
 	}
 	if effect.IsDuplicate {
 		part.Problems = effect.Problems
-		return nil // the cases of one procedure share its code, so this is a question too
+		return nil // two procedures have the same national code; the page asks whether both should run
 	}
 	if err != nil {
 		return err
@@ -191,7 +211,7 @@ func RollOut(req *ui.Request, part *RolloutPart, form *forms.Inputs, adoption ad
 		part.IsDone = true
 	} else {
 		part.Previewed = digest
-		// The user did confirm, but an answer is faulty, or the preview that they saw is not this one.
+		// The user confirmed, but an answer is invalid or the preview has changed since.
 		if form.Posted.Has("sure") {
 			part.Stale = &ui.Banner{Text: req.Tr("Your choices or the versions in force have changed since the preview, so nothing was recorded. Check the preview and confirm again.")}
 		}
@@ -201,7 +221,12 @@ func RollOut(req *ui.Request, part *RolloutPart, form *forms.Inputs, adoption ad
 	return nil
 }
 
-// previewAdoption asks where, and for what the standard lacks. It adds the answers to the adoption, and tries it.
+// previewAdoption does a dry run of an adoption, and returns its effect. An adoption puts procedures in force in
+// districts. If the engine refuses it, the effect still describes the problems.
+//
+// previewAdoption also adds questions to the page: which districts to include, and which units take any unassigned
+// roles. If two procedures have the same national code, it asks whether both should run. It copies the posted answers
+// into *adoption.
 func previewAdoption(
 	req *ui.Request, part *RolloutPart, form *forms.Inputs, adoption *admin.Adoption,
 ) (admin.Effect, error) {
@@ -215,7 +240,7 @@ func previewAdoption(
 	})
 	adoption.IsVariant = variant.Has("yes")
 
-	// Adopt returns the details beside a refusal.
+	// Adopt returns an Effect even with a refusal. The first dry run finds the roles that need units.
 	client := admin.For(req.Client.InDistrict(""))
 	adoption.DryRun = true
 	adoption.Progress = ShowChangeProgress(req, true)
@@ -227,14 +252,19 @@ func previewAdoption(
 		effect, refusal = client.Adopt(req.Ctx(), *adoption)
 	}
 
-	// Once the box is ticked, the preview reports no duplicate, but the form must keep the answer.
+	// Keep the check box once it is ticked, although the preview no longer reports a duplicate. Otherwise the next post
+	// would lose the answer.
 	if adoption.IsVariant || effect.IsDuplicate {
 		part.Variant = variant
 	}
 	return effect, refusal
 }
 
-// askWhere offers the districts in which the user may adopt, and returns those to name.
+// askWhere asks in which districts to put procedures in force, and stores the check boxes in part.Where. It returns the
+// IDs of the ticked districts. An empty result makes the engine use every province and independent district that the
+// user administers.
+//
+// If the user's own district is the only choice, askWhere returns that district without asking.
 func askWhere(req *ui.Request, part *RolloutPart, form *forms.Inputs, catalogue *view.Catalogue) []string {
 	var choices []view.Choice
 	for district, title := range catalogue.Titles {
@@ -243,7 +273,8 @@ func askWhere(req *ui.Request, part *RolloutPart, form *forms.Inputs, catalogue 
 		}
 	}
 
-	// A lone district is named, or it would not get a new procedure of the province's level.
+	// Return the district instead of an empty list. With an empty list, the engine would not put a new procedure of the
+	// provincial level in force there.
 	if len(choices) == 1 && choices[0].Value == req.User.District {
 		return []string{req.User.District}
 	}
@@ -252,7 +283,12 @@ func askWhere(req *ui.Request, part *RolloutPart, form *forms.Inputs, catalogue 
 	return part.Where.Values
 }
 
-// askBindings asks for the unit of each unbound role, and returns the answers.
+// askBindings asks which units should perform the roles that have no unit yet (unbound), before a procedure is put in
+// force. It adds one input for each role to part.Bindings, and returns the posted answers as a map from role to unit
+// IDs. The choices come from [standardUnits]. If that has none, askBindings asks nothing.
+//
+// A role may stand for another office, such as one that gives opinions. The answer is then optional, and the choices
+// also include the units of the province's departments, which are given by their district IDs.
 func askBindings(
 	req *ui.Request, part *RolloutPart, form *forms.Inputs, unbound []admin.UnboundRole, departments []string,
 ) (map[string][]string, error) {
@@ -289,8 +325,13 @@ func askBindings(
 	return bindings, nil
 }
 
-// standardUnits returns the units of the standard that the user's district keeps. There are none if the user also
-// adopts for independent districts, each of which has units of its own.
+// standardUnits returns the units that can take a procedure's roles when the user puts the procedure in force. The
+// result depends on the user's district:
+//
+//   - For a province, it has the standard units that all its wards (local districts) share.
+//   - For any other district, it has the district's own units, provided that the user administers only this district
+//     (isLone).
+//   - Otherwise it is nil, because independent districts have no units in common.
 func standardUnits(req *ui.Request, isLone bool) (units []view.Choice, err error) {
 	exported, err := admin.For(req.Client).DistrictFile(req.Ctx())
 	if err != nil {
@@ -309,7 +350,9 @@ func standardUnits(req *ui.Request, isLone bool) (units []view.Choice, err error
 	return forms.SortedChoices(units), nil
 }
 
-// unitsOfDepartments returns the units of those departments that the user administers, as DISTRICT:UNIT.
+// unitsOfDepartments returns the units of a province's departments, as choices for a menu. Each department is a
+// district of its own, and is given by its ID. The choices have values of the form "DISTRICT:UNIT". A department is
+// skipped if the user may not put procedures in force there.
 func unitsOfDepartments(req *ui.Request, departments []string) (units []view.Choice, err error) {
 	for _, id := range departments {
 		if !req.Can(auth.OpProcedureAdopt, id) {
@@ -326,13 +369,17 @@ func unitsOfDepartments(req *ui.Request, departments []string) (units []view.Cho
 	return forms.SortedChoices(units), nil
 }
 
-// addOutcome describes the effect of an adoption, and offers to migrate the cases that it leaves behind.
+// addOutcome fills in the section of a page that shows the effect of putting procedures in force, whether previewed or
+// real. It counts the affected districts and procedures. If a replaced version still has open cases, it adds a link for
+// migrating them to the new version.
 func addOutcome(req *ui.Request, part *RolloutPart, adoption *admin.Adoption, effect admin.Effect) {
 	part.Outcome = NewEffectPart(req, effect)
 
-	var inForce admin.Effect // cases cannot be migrated to a version that waits for its date
+	var inForce admin.Effect // excludes scheduled changes, because cases can migrate only to a version in force
 	for _, district := range effect.Districts {
-		if len(district.Versions) > 0 || district.IsOnlyNamed { // a province only keeps the standard
+		// Count the districts whose versions change, and those whose details are hidden (IsOnlyNamed). This leaves out
+		// a province, which only stores its wards' configuration.
+		if len(district.Versions) > 0 || district.IsOnlyNamed {
 			part.Wards++
 		}
 		if district.On == nil {
@@ -357,7 +404,8 @@ func addOutcome(req *ui.Request, part *RolloutPart, adoption *admin.Adoption, ef
 
 type versionLink struct{ Title, URL string }
 
-// versionLinks returns a link for each procedure that an adoption brings to some district, or withdraws there.
+// versionLinks returns a link to the page of each procedure that a change puts in force or withdraws. Each procedure is
+// listed once, even if several districts are affected.
 func versionLinks(effect admin.Effect) (links []versionLink) {
 	isListed := map[string]bool{}
 	for _, change := range render.EffectVersions(effect) {
@@ -376,8 +424,11 @@ func versionLinks(effect admin.Effect) (links []versionLink) {
 	return links
 }
 
-// previewDigest identifies the answers, the files and the change of version in each ward, so that a confirmation
-// does not undo an adoption that somebody made after the preview.
+// previewDigest returns a hash of what a preview shows when procedures are put in force. The hash covers the chosen
+// date, districts and procedures, and each district's old and new versions.
+//
+// The confirm button posts the hash back, and [RollOut] proceeds only if it still matches. A confirmation therefore
+// cannot undo a change that somebody else made after the preview.
 func previewDigest(a *admin.Adoption, preview *admin.Effect) string {
 	h := sha256.New()
 	fmt.Fprintln(h, a.On, a.Districts, a.IsVariant, a.Versions)

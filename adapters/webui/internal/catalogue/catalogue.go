@@ -13,40 +13,43 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// cataloguePage lists the procedures that the user's district runs, and the others.
+// cataloguePage is the template data for the list of published procedures. Own holds the procedures that the user's
+// district runs, and Others holds the rest.
 type cataloguePage struct {
 	ui.Layout
 	Own, Others []Row
 	InUse       int // how many procedures the district runs
 	Query       string
-	IsPartial   bool // no row has all the words of Query
+	IsPartial   bool // no procedure contains all the words of Query, so near matches are shown
 	Pages       web.Pages
-	Rollouts    rollouts     // empty unless the user may adopt
-	Shipped     shippedOffer // empty unless they may also publish
+	Rollouts    rollouts     // empty unless the user may put procedures in force
+	Shipped     shippedOffer // empty unless the user may also publish procedures
 }
 
-// Row is a version of a procedure: the one that the user's district runs, or else the usual one.
+// Row describes one version of a procedure in a searchable list, such as the catalogue page or the clerk's choice of
+// procedures.
 type Row struct {
 	Name, Title, Code, Sector string
 	Version                   int
 }
 
-// RowOfRun returns the row of a procedure that a district runs.
+// RowOfRun returns the [Row] for a procedure that a district runs.
 func RowOfRun(p view.DistrictProcedure) Row {
 	return Row{Name: p.Procedure, Title: p.Title, Code: p.Code, Sector: p.Sector, Version: p.Version}
 }
 
-// RowOfVersion returns the row of a published version.
+// RowOfVersion returns the [Row] for a published version of a procedure.
 func RowOfVersion(v view.CatalogueVersion) Row {
 	return Row{Name: v.Procedure, Title: v.Title, Code: v.Code, Sector: v.Sector, Version: v.Version}
 }
 
-// Texts returns the texts by which a search finds the row.
+// Texts returns the fields of r that [web.Search] matches against.
 func (r Row) Texts() web.Searchable {
 	return web.Searchable{Title: r.Title, Code: r.Code, Sector: r.Sector}
 }
 
-// SortRows sorts procedures by title, and then by name. It folds each title only once, as there may be thousands.
+// SortRows sorts rows by title, ignoring case and diacritics, and then by name. The names must be distinct. Sort keys
+// are computed once for each row, because there may be thousands of rows.
 func SortRows(rows []Row) {
 	keys := make(map[string]string, len(rows))
 	for _, row := range rows {
@@ -55,7 +58,8 @@ func SortRows(rows []Row) {
 	slices.SortFunc(rows, func(a, b Row) int { return cmp.Compare(keys[a.Name], keys[b.Name]) })
 }
 
-// Show lists the procedures that the user's district runs, and then the others in their usual versions.
+// Show serves the catalogue, a searchable list of all published procedures. The procedures that the user's district
+// runs come first. For administrators, the first page also lists the versions that can be put in force or withdrawn.
 func Show(req *ui.Request) error {
 	doc, err := req.Client.Procedures(req.Ctx())
 	if err != nil {
@@ -74,8 +78,11 @@ func Show(req *ui.Request) error {
 	return req.Render(http.StatusOK, "catalogue/catalogue.html", page)
 }
 
-// addCatalogueRows adds one page of the procedures that match the search. It deletes from usual those that the user's
-// district runs.
+// addCatalogueRows fills the catalogue page with one page of the procedures that match the URL's search parameter "q".
+// Procedures that the user's district runs go in page.Own, and the rest in page.Others.
+//
+// The map argument holds the most widely used version of every procedure. addCatalogueRows deletes the district's own
+// procedures from that map.
 func addCatalogueRows(req *ui.Request, page *cataloguePage, usual map[string]view.CatalogueVersion) {
 	var own, others []Row
 	for _, run := range req.Home.Procedures {

@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 )
 
-// coveragePage says what is identical in all wards, and then lists the exceptions.
+// coveragePage is the template data for the page that compares a province's wards (local districts). The page says
+// which procedures are identical in all wards, and then lists the differences.
 type coveragePage struct {
 	ui.Layout
 	Headline                       string
@@ -21,25 +22,27 @@ type coveragePage struct {
 	Exceptions, Vacancies, Classes []coverageRow
 }
 
-// coverageRow is what some districts have in common.
+// coverageRow is one row on the page that compares districts. It lists a group of districts, and what they have in
+// common (Subjects). For example, they may all run a different version of a procedure, or all lack an officer for a
+// role.
 type coverageRow struct {
 	Label               string
 	Subjects, Districts shortList
 }
 
-// shortList is a list of which a page shows the first items, and folds the rest.
+// shortList is a list that a page shows in two parts: the first few items, and the rest collapsed.
 type shortList []string
 
 // shortListLength is the number of items that a shortList shows at first.
 const shortListLength = 3
 
-// First returns the items that are shown.
+// First returns the items that are always visible.
 func (l shortList) First() []string { return ui.FirstN(l, shortListLength) }
 
-// Rest returns the items that are folded.
+// Rest returns the items that are collapsed at first.
 func (l shortList) Rest() []string { return l[len(l.First()):] }
 
-// titlesOf returns the sorted titles of some districts.
+// titlesOf looks up each district ID in titles, and returns the display names in alphabetical order.
 func titlesOf(districts []string, titles map[string]string) (list shortList) {
 	for _, district := range districts {
 		list = append(list, titles[district])
@@ -48,7 +51,9 @@ func titlesOf(districts []string, titles map[string]string) (list shortList) {
 	return list
 }
 
-// ShowCoverage shows which procedures the districts have in common, and where they differ.
+// ShowCoverage serves the page that compares a province's wards (local districts). The page says which procedures are
+// identical in all wards, and then lists the wards that differ and the roles that lack staff. It also lists the wards
+// in each class, a category such as "remote" that can have different time limits.
 func ShowCoverage(req *ui.Request) error {
 	doc, err := admin.For(req.Client).Coverage(req.Ctx())
 	if err != nil {
@@ -87,8 +92,9 @@ func ShowCoverage(req *ui.Request) error {
 	return req.Render(http.StatusOK, "catalogue/coverage.html", page)
 }
 
-// hasCommonCatalogue reports whether some procedures are known to be the same in all wards. That is not known while a
-// district is behind, cannot be read or keeps a standard of its own.
+// hasCommonCatalogue reports whether the page can state that some procedures are identical in all of a province's wards
+// (local districts). That needs at least two wards and one common procedure. The statement is also withheld if some
+// district might differ: one that cannot be read, lags behind the province's configuration, or manages its own.
 func hasCommonCatalogue(doc *admin.Coverage) bool {
 	leavesDoubt := func(e admin.Exception) bool {
 		return e.Kind == admin.ExceptionBehind || e.Kind == admin.ExceptionIndependent
@@ -96,8 +102,9 @@ func hasCommonCatalogue(doc *admin.Coverage) bool {
 	return doc.Wards > 1 && len(doc.Common) > 0 && !slices.ContainsFunc(doc.Exceptions, leavesDoubt)
 }
 
-// exceptionRows returns one row for the exceptions of a kind that the same districts have, so that the pilot of a whole
-// decision, or a storm of several days, reads as one thing.
+// exceptionRows returns table rows for the ways in which districts differ from their province's shared configuration.
+// Differences share a row if they have the same kind and affect the same districts. For example, a trial of ten
+// procedures in the same two districts takes one row instead of ten.
 func exceptionRows(req *ui.Request, doc *admin.Coverage) (rows []coverageRow) {
 	labels := map[admin.ExceptionKind]string{
 		admin.ExceptionVersion:     req.Tr("Another version"),

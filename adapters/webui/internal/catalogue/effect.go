@@ -12,10 +12,10 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// maxUnfolded is how many items of each list an effect shows at first.
+// maxUnfolded is the number of items that foldList leaves visible.
 const maxUnfolded = 10
 
-// folded is a list whose end is shown on request.
+// folded is a list that is split for display. First is always visible, and More is collapsed until the user expands it.
 type folded[T any] struct{ First, More []T }
 
 func foldList[T any](items []T) folded[T] {
@@ -23,28 +23,31 @@ func foldList[T any](items []T) folded[T] {
 	return folded[T]{First: first, More: items[len(first):]}
 }
 
-// EffectPart is what a change does, as every page shows it before and after the change is made.
+// EffectPart is the template data that describes what a configuration change does to districts and their cases. Pages
+// use it both for the preview and for the result.
 type EffectPart struct {
 	IsDryRun, HasChanges bool
 	Groups               folded[effectGroup]
 	Notes                []string
-	// Open are the open cases that get another holder or due date, or that nobody will attend to.
+	// Open lists the open cases that get a different assignee or due date, or that will have nobody to work on them.
 	Open touchedCases
-	// NoLongerLate are the cases that stop missing a time limit. Confidential cases are only counted.
+	// NoLongerLate lists the cases that had missed a time limit, but meet it after the change. Confidential cases are
+	// not listed, and are only counted in ConfidentialNoLongerLate.
 	NoLongerLate             touchedCases
 	ConfidentialNoLongerLate int
-	// IsPartial reports that some districts are only named, so that their cases are unknown.
+	// IsPartial reports that the details of some districts are unavailable, so the lists of cases may be incomplete.
 	IsPartial bool
 }
 
-// effectGroup is the districts that have the same lines.
+// effectGroup describes a configuration change once for all the districts in which it has the same effect. Places names
+// the districts, and Lines describes the effect.
 type effectGroup struct {
 	Places, Status string
-	AllPlaces      string // "" if Places names them all
+	AllPlaces      string // the full list of districts; "" if Places already names them all
 	Lines          folded[string]
 }
 
-// touchedCases are the cases that a change affects, by district.
+// touchedCases lists the cases that a configuration change affects, grouped by district.
 type touchedCases struct {
 	Count     int
 	Districts []touchedDistrict
@@ -54,9 +57,10 @@ type touchedDistrict struct {
 	Title string
 	Cases []touchedCase
 
-	// Being an administrator gives no right to see cases. Without that right, the numbers are not links.
+	// hasLinks reports whether case numbers link to their cases. An administrator does not necessarily have the right
+	// to see cases.
 	hasLinks bool
-	rowOf    map[string]int // by case number
+	rowOf    map[string]int // maps a case number to its index in Cases
 }
 
 type touchedCase struct {
@@ -64,7 +68,8 @@ type touchedCase struct {
 	Effects     []string
 }
 
-// ShowChangeProgress is [ui.Request.ShowProgress] for the rehearsal of a change, or for the change itself.
+// ShowChangeProgress starts a progress bar for a configuration change, and returns the function that updates the bar.
+// The isDryRun parameter selects the bar's title. See [ui.Request.ShowProgress] for the effect on the response.
 func ShowChangeProgress(req *ui.Request, isDryRun bool) func(done, total int) {
 	if isDryRun {
 		return req.ShowProgress(req.Tr("Checking the change"))
@@ -72,7 +77,8 @@ func ShowChangeProgress(req *ui.Request, isDryRun bool) func(done, total int) {
 	return req.ShowProgress(req.Tr("Checking and recording the change"))
 }
 
-// NewEffectPart puts an effect into words.
+// NewEffectPart converts the effect of a configuration change into template data, in the user's language. Districts
+// with the same effect are grouped together, and the affected cases are listed by district.
 func NewEffectPart(req *ui.Request, effect admin.Effect) *EffectPart {
 	part := &EffectPart{
 		IsDryRun:   effect.IsDryRun,
@@ -93,7 +99,8 @@ func NewEffectPart(req *ui.Request, effect admin.Effect) *EffectPart {
 	return part
 }
 
-// isChanged reports whether a change does anything in a district, now or later.
+// isChanged reports whether a configuration change affects a district, now or on a scheduled date. A district whose
+// details are unavailable counts as affected.
 func isChanged(d admin.DistrictEffect) bool { return len(d.Changes) > 0 || d.IsOnlyNamed }
 
 func newEffectGroup(group render.EffectGroup) effectGroup {
@@ -112,13 +119,15 @@ func newEffectGroup(group render.EffectGroup) effectGroup {
 	return shown
 }
 
-// addTouchedCases adds the cases that a change affects in one district.
+// addTouchedCases lists the cases that a configuration change affects in one district, each with a description of the
+// effect. It adds them to part.Open and part.NoLongerLate. Case numbers become links only if the user may see that
+// district's cases.
 func addTouchedCases(req *ui.Request, part *EffectPart, d *admin.DistrictEffect) {
 	maySee := req.Can(auth.OpCaseShow, d.District)
 
 	open := touchedDistrict{Title: d.Title, hasLinks: maySee, rowOf: map[string]int{}}
 	for _, moved := range d.Reorganised {
-		// A holder without an officer's name, as of a case that nobody has claimed, is named by its unit.
+		// Name the unit if there is no officer, as when nobody has claimed the case.
 		from := cmp.Or(moved.From.OfficerName, moved.From.UnitTitle)
 		to := cmp.Or(moved.To.OfficerName, req.Tr("%s, unassigned", moved.To.UnitTitle))
 		open.add(moved.Number, from+" → "+to)
@@ -139,7 +148,8 @@ func addTouchedCases(req *ui.Request, part *EffectPart, d *admin.DistrictEffect)
 	part.ConfidentialNoLongerLate += d.ConfidentialNoLongerLate
 }
 
-// add notes an effect on a case. All effects on one case share a row.
+// add records one effect of a configuration change on the case with the given number. All effects on the same case
+// share one element of d.Cases.
 func (d *touchedDistrict) add(number, effect string) {
 	if _, hasRow := d.rowOf[number]; !hasRow {
 		d.rowOf[number] = len(d.Cases)
@@ -160,10 +170,13 @@ func (t *touchedCases) add(district touchedDistrict) {
 	}
 }
 
-// ByDistrict returns the districts, for a page that has the cases of several.
+// ByDistrict returns the affected districts, split into a visible and a collapsed part. The template uses it if the
+// cases are in several districts.
 func (t touchedCases) ByDistrict() folded[touchedDistrict] { return foldList(t.Districts) }
 
-// OfOnlyDistrict returns the cases if they are all in one district, and otherwise nil.
+// OfOnlyDistrict returns the cases that a configuration change affects, if they are all in one district. The template
+// then lists them directly instead of by district, with the first few visible and the rest collapsed. Otherwise the
+// result is nil.
 func (t touchedCases) OfOnlyDistrict() *folded[touchedCase] {
 	if len(t.Districts) != 1 {
 		return nil

@@ -12,17 +12,19 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// migratePage moves the open cases of one version to another, in all wards that the user administers. It first shows
-// what that would do.
+// migratePage is the template data for the page that moves open cases from one version of a procedure to another.
+// Result holds the preview or the final outcome.
 type migratePage struct {
 	ui.Layout
 	Result view.Migration
 	Notice *ui.Banner
 	Why    *forms.Input
-	Waive  *forms.Input // the steps that the other version lacks
+	Waive  *forms.Input // check boxes for skipping the steps that the target version lacks
 }
 
-// Migrate previews the migration between the versions in the URL, and makes it once the form confirms it.
+// Migrate serves the page that moves a procedure's open cases to another version, in all districts that the user
+// administers. The URL parameters "from" and "to" give the version numbers. The page shows a preview until the user
+// confirms it with a reason.
 func Migrate(req *ui.Request) error {
 	form, err := forms.NewInputs(req)
 	if err != nil {
@@ -30,10 +32,10 @@ func Migrate(req *ui.Request) error {
 	}
 	page := migratePage{Layout: req.NewLayout(req.Tr("Migrate cases"), "/procedures")}
 
-	// A preview needs a reason too, and records none.
+	// The engine requires a reason even for a dry run. This placeholder is never recorded.
 	migration := engine.Migration{Procedure: req.R.PathValue("name"), Reason: "preview", DryRun: true}
 	query := req.R.URL.Query()
-	migration.From, _ = strconv.Atoi(query.Get("from")) // Migrate rejects 0
+	migration.From, _ = strconv.Atoi(query.Get("from")) // an invalid number gives 0, which Client.Migrate rejects
 	migration.To, _ = strconv.Atoi(query.Get("to"))
 
 	dropped, err := droppedSteps(req, &migration)
@@ -44,12 +46,12 @@ func Migrate(req *ui.Request) error {
 	page.Waive.WithHint(req.Tr("for the audit, your name is recorded in each case in which a step is waived"))
 	migration.States = map[string]string{}
 	for _, step := range page.Waive.Values {
-		migration.States[step] = "" // Migrate waives a step that maps to ""
+		migration.States[step] = "" // mapping a step to "" waives the step
 	}
 
 	page.Why = form.Ask("reason", "text", req.Tr("Reason"), "").WithHint(req.Tr("recorded in each case"))
 	status := http.StatusOK
-	// The button that confirms sends "sure". If the reason is missing, the preview is shown again with a banner.
+	// The confirm button sends "sure". If the reason is missing, show the preview again with an error banner.
 	if form.Posted.Has("sure") {
 		page.Why.Required()
 		if err := form.Check(); err != nil {
@@ -69,7 +71,8 @@ func Migrate(req *ui.Request) error {
 	return req.Render(status, "catalogue/migrate.html", page)
 }
 
-// droppedSteps returns the steps of the version that the cases leave which the other version lacks.
+// droppedSteps returns the non-final states that exist in version m.From of a procedure, but not in version m.To. The
+// user can choose to waive (skip) these steps when migrating cases between the two versions.
 func droppedSteps(req *ui.Request, m *engine.Migration) (steps []view.Choice, err error) {
 	from, err := req.Client.Procedure(req.Ctx(), m.Procedure, m.From)
 	if err != nil {
@@ -88,7 +91,8 @@ func droppedSteps(req *ui.Request, m *engine.Migration) (steps []view.Choice, er
 	return steps, nil
 }
 
-// migrationLink returns the link to the page that migrates cases, with its address as the value.
+// migrationLink returns a link to the page that moves a procedure's open cases from one version to another. The link's
+// URL is in the Value field.
 func migrationLink(req *ui.Request, procedure string, from, to int) view.Choice {
 	return view.Choice{
 		Value: fmt.Sprintf("/procedures/%s/migrate?from=%d&to=%d", procedure, from, to),

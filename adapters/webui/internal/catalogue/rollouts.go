@@ -11,23 +11,30 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// rollouts are the versions of a catalogue on which an administrator may act, by how far they have come.
+// rollouts lists the procedure versions that an administrator may want to put in force or withdraw, grouped by how far
+// they have been rolled out.
 type rollouts struct {
-	Waiting   []*batch // published, and adopted nowhere
-	UnderWay  []*batch // in a pilot, or about to start or end
-	Decisions []*batch // the others that are in force and name a decision
+	Waiting   []*batch // the latest versions that are published, but not adopted anywhere
+	UnderWay  []*batch // versions that are on trial in some districts, or scheduled to start or end
+	Decisions []*batch // other versions in force, grouped by the official decision that issued them
 }
 
-// batch is the versions that have the same dates and districts or, once they are in force, the same decision.
+// batch is a group of procedure versions that an administrator can put in force or withdraw together. The versions are
+// all waiting for adoption, or have the same rollout dates and districts, or were issued by the same official decision.
 type batch struct {
-	ID                    string // names it in an address
+	ID                    string // identifies the batch in URLs
 	Decision, Stage       string
 	IsPilot               bool
 	Procedures, Districts shortList
 	versions              []view.CatalogueVersion
 }
 
-// GroupRollouts sorts the versions of a catalogue into batches.
+// GroupRollouts groups the published procedure versions into batches that an administrator can put in force or withdraw
+// together.
+//
+// All versions that are waiting for adoption form one batch. Trials and scheduled changes are grouped by their dates
+// and districts. Versions that are fully in force are grouped by the official decision that issued them, and are
+// omitted if they name no decision.
 func GroupRollouts(req *ui.Request, doc *view.Catalogue) (all rollouts) {
 	batches := map[string]*batch{}
 	add := func(list *[]*batch, name string, version *view.CatalogueVersion, adoption view.Adoption) {
@@ -44,7 +51,7 @@ func GroupRollouts(req *ui.Request, doc *view.Catalogue) (all rollouts) {
 			batches[id] = found
 			*list = append(*list, found)
 		}
-		if found.Decision != version.Decision { // each row of a catalogue sheet has its own
+		if found.Decision != version.Decision { // name a decision only if all versions in the batch share it
 			found.Decision = ""
 		}
 		found.Procedures = append(found.Procedures, req.Tr("%v, version %d", version.Title, version.Version))
@@ -70,7 +77,8 @@ func GroupRollouts(req *ui.Request, doc *view.Catalogue) (all rollouts) {
 	return all
 }
 
-// Versions returns those of the batch with an id or, for "", all that wait.
+// Versions returns the procedure versions in the batch with the given ID. If id is "", it returns all versions that are
+// waiting to be adopted.
 func (r rollouts) Versions(id string) (versions []view.CatalogueVersion) {
 	for _, b := range slices.Concat(r.Waiting, r.UnderWay, r.Decisions) {
 		if b.ID == id || (id == "" && slices.Contains(r.Waiting, b)) {

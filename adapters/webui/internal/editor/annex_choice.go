@@ -15,21 +15,24 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// worksheetView turns the report of an annex into the parts of its page. This file has the controls that those parts
-// share, and the titles of their choices.
+// worksheetView builds the form controls and labels with which a user corrects an import of procedures. The user edits
+// a worksheet: the rows of the imported tables, together with the importer's guess at what each row means.
 type worksheetView struct {
 	report *annex.Report
-	rows   []annex.Row // of the report's worksheet
+	rows   []annex.Row // the rows of report.Worksheet
 	lang   i18n.Lang
 	focus  annexFocus
-	// offices and divisions have the titles of those that the lists offer, by name.
+	// offices and divisions hold the choices for the drop-down lists. They map each name to its title, which is "" if
+	// it is unknown.
 	offices, divisions map[string]string
 }
 
-// maxAnnexNames bounds the offices, and the divisions, that a list offers. The list is repeated for every actor.
+// maxAnnexNames is the maximum number of offices, and of divisions, in a drop-down list. The limit keeps the page
+// small, because the lists are repeated for everybody who performs a step.
 const maxAnnexNames = 40
 
-// Values of a worksheet that the lists offer whatever the annex says.
+// Choices that the import page's drop-down lists always offer, whatever the imported document contains. They are the
+// front desk as a role, the commune as an office, and time limits for remote communes as a column's meaning.
 const (
 	annexDesk    = "one_stop"
 	annexCommune = "commune"
@@ -39,14 +42,15 @@ const (
 func newWorksheetView(report *annex.Report, lang i18n.Lang, focus annexFocus) *worksheetView {
 	v := &worksheetView{report: report, rows: report.Worksheet.Rows, lang: lang, focus: focus}
 	v.offices = map[string]string{annexCommune: v.tr("The commune")}
-	// An annex may only describe a commune's division ("the body in charge of land"), so the usual ones are offered.
+	// Always offer a commune's usual divisions, because a document may only describe one, as in "the body in charge of
+	// land".
 	v.divisions = map[string]string{
 		"kinh_te":        v.tr("division::Economy"),
 		"van_hoa_xa_hoi": v.tr("division::Culture and society"),
 		"van_phong":      v.tr("division::Committee's office"),
 	}
 
-	// The lists also offer the offices and divisions that the rows already name.
+	// Also offer the offices and divisions that the rows already name.
 	for i, row := range v.rows {
 		written := report.Readings[i].Actor
 		_, division := procedure.SplitRole(row.Owner)
@@ -54,8 +58,8 @@ func newWorksheetView(report *annex.Report, lang i18n.Lang, focus annexFocus) *w
 		addTitle(v.divisions, division, written)
 	}
 
-	// An office that has got no title from an actor takes the one that a procedure gives it. An office for which the
-	// list had no room (see maxAnnexNames) stays out of it.
+	// If the rows gave no title for an office, use the title from a procedure. Do not add offices here, because of
+	// maxAnnexNames.
 	for _, table := range report.Procedures {
 		for _, office := range table.Offices {
 			if title, isOffered := v.offices[office.Name]; isOffered && title == "" {
@@ -66,7 +70,11 @@ func newWorksheetView(report *annex.Report, lang i18n.Lang, focus annexFocus) *w
 	return v
 }
 
-// addTitle notes a name with the words of an actor that spell it. The title stays "" until some actor does.
+// addTitle adds an office or a division to the choices of a drop-down list. The map goes from names, such as "kinh_te",
+// to titles, such as "Kinh tế". addTitle looks for the title in a text from the imported document (written). If it
+// finds none, the title stays "" until a later call does.
+//
+// An existing title is never replaced, and no name is added once the map has maxAnnexNames entries.
 func addTitle(titles map[string]string, name, written string) {
 	title, isKnown := titles[name]
 	hasRoom := isKnown || len(titles) < maxAnnexNames
@@ -75,15 +83,17 @@ func addTitle(titles map[string]string, name, written string) {
 	}
 }
 
-// wordsOfName returns the words of a text from which a name was made, such as "Kinh tế" for kinh_te, or "".
+// wordsOfName recovers the original spelling of an ASCII identifier. It searches the given text for the words that
+// produced the identifier. For example, the name "kinh_te" and the text "Phòng Kinh tế" give "Kinh tế". It returns ""
+// if no words match.
 func wordsOfName(name, text string) string {
 	words := strings.Fields(text)
 	for first := range words {
 		rest := strings.ReplaceAll(name, "_", "")
 		for last := first; last < len(words); last++ {
 			word := i18n.Fold(words[last])
-			// The import leaves "và" (and) out of the name of a body, and punctuation such as a dash folds to "". Such
-			// a word is skipped within a match, but does not begin one.
+			// The importer omits "và" (and) from names, and punctuation such as a dash folds to "". Skip such words
+			// inside a match, but do not start a match with one.
 			isFiller := word == "" || word == "va"
 			if isFiller && last > first {
 				continue
@@ -103,21 +113,23 @@ func wordsOfName(name, text string) string {
 
 func (v *worksheetView) tr(msg i18n.Msg, args ...any) string { return ui.Tr(v.lang, msg, args...) }
 
-// nameInWords stands in for the title of a name that no actor spells.
+// nameInWords makes a fallback title from an identifier. For example, "kinh_te" becomes "Kinh te".
 func nameInWords(name string) string { return i18n.Capitalise(strings.ReplaceAll(name, "_", " ")) }
 
-// officeTitle returns the title of a row's office, or of the one that a step gets.
+// officeTitle returns the display title of the office that performs an imported step. The argument is the office's
+// name, as in [annex.Row.At]. The empty name means the office that runs the procedure.
 func (v *worksheetView) officeTitle(at string) string {
 	switch at {
 	case "":
 		return v.tr("The procedure's own office")
-	case "place": // a commune's step in a procedure of the province
+	case "place": // the importer's name for a commune that performs a step of a provincial procedure
 		at = annexCommune
 	}
 	return cmp.Or(v.offices[at], nameInWords(at))
 }
 
-// roleTitle returns the title of a role, with its division if it has one.
+// roleTitle returns the display title of a role. A role is a rank, optionally followed by "@" and a division. For
+// example, "head@kinh_te" is shown as "Head, Economy".
 func (v *worksheetView) roleTitle(owner string) string {
 	rank, division := procedure.SplitRole(owner)
 	var title string
@@ -132,7 +144,7 @@ func (v *worksheetView) roleTitle(owner string) string {
 		title = v.tr("rank::Signer")
 	case procedure.RankClerk:
 		title = v.tr("rank::Clerk")
-	default: // such as "", for a step of a table that is too long to become a procedure
+	default: // an unknown or empty rank
 		title = nameInWords(rank)
 	}
 
@@ -142,7 +154,9 @@ func (v *worksheetView) roleTitle(owner string) string {
 	return v.tr("rank_in_division::%s, %s", title, cmp.Or(v.divisions[division], nameInWords(division)))
 }
 
-// meaningTitle returns the title of a column's meaning.
+// meaningTitle returns the display title for what a column of an imported table contains, such as "Time limit" for
+// [annex.MeansTime]. A table can have a further column of time limits for one class of districts, such as remote ones.
+// That column's meaning has the form "time:CLASS".
 func (v *worksheetView) meaningTitle(meaning string) string {
 	switch meaning {
 	case annex.MeansNumber:
@@ -161,12 +175,14 @@ func (v *worksheetView) meaningTitle(meaning string) string {
 	return v.tr("Limit for «%s»", strings.TrimPrefix(meaning, annex.MeansTime+":"))
 }
 
-// field returns a text input for a field of some rows.
+// field returns a text input that sets one field in all the given worksheet rows. The field parameter is one of the
+// annexField constants.
 func (v *worksheetView) field(field string, rows []int, label, value string) *forms.Input {
 	return v.textInput(field+"."+joinRows(rows...), label, value)
 }
 
-// cell returns a text input for a cell of the annex in some rows.
+// cell returns a text input for editing one cell of an imported table. If several rows are given, the input sets that
+// column in all of them. It initially shows the value from the first row.
 func (v *worksheetView) cell(rows []int, column int, label string) *forms.Input {
 	name := annexFieldCell + "." + joinRows(rows...) + "." + strconv.Itoa(column)
 	return v.textInput(name, label, cellOf(&v.rows[rows[0]], column))
@@ -176,8 +192,11 @@ func (v *worksheetView) textInput(name, label, value string) *forms.Input {
 	return &forms.Input{Name: name, Kind: "text", Label: label, Values: []string{v.takeEntered(name, value)}}
 }
 
-// takeEntered returns what a refused form had in an input, or else the worksheet's value. A question and the table can
-// have inputs of one name. Each takes the next value, so they must be made in the order of the page.
+// takeEntered returns the text to show in the named input. If the form is being shown again after an error, that is the
+// text that the user had entered. Otherwise it is the value parameter, which holds the worksheet's current value.
+//
+// Several inputs can share a name. Each call consumes the next posted value for that name, so inputs must be created in
+// page order.
 func (v *worksheetView) takeEntered(name, value string) string {
 	entered := v.focus.refused[name]
 	if len(entered) == 0 {
@@ -187,8 +206,9 @@ func (v *worksheetView) takeEntered(name, value string) string {
 	return entered[0]
 }
 
-// asList turns an input into a list of values. The list always has the input's own value, or else sending the form
-// untouched would change it.
+// asList converts a text input into a drop-down list of the given values, and returns the same input. The title
+// function supplies each label. The input's current value is added to the list if it is missing, because otherwise
+// submitting the form untouched would change the value.
 func asList(in *forms.Input, values []string, title func(value string) string) *forms.Input {
 	if !slices.Contains(values, in.Value()) {
 		values = append([]string{in.Value()}, values...)
@@ -201,7 +221,8 @@ func asList(in *forms.Input, values []string, title func(value string) string) *
 	return in
 }
 
-// kindList returns the list that says what kind some rows are.
+// kindList returns the drop-down list with which the user says what the given rows of an imported table are, such as
+// steps, titles or notes. The list initially shows the kind of the first row.
 func (v *worksheetView) kindList(rows []int, label string) *forms.Input {
 	titles := map[annex.Kind]string{
 		annex.KindTitle:       v.tr("kind::Title"),
@@ -214,8 +235,8 @@ func (v *worksheetView) kindList(rows []int, label string) *forms.Input {
 		annex.KindNote:        v.tr("kind::Note"),
 		"":                    v.tr("kind::To be guessed"),
 	}
-	// The empty kind has the import guess the row again. The kinds of the rows that the import itself adds, for actors
-	// and for the meanings of columns, are not offered.
+	// The empty kind makes the importer guess again. annex.Kinds omits KindActor and KindColumns, whose rows the
+	// importer adds itself.
 	var kinds []string
 	for _, kind := range slices.Concat(annex.Kinds, []annex.Kind{""}) {
 		kinds = append(kinds, string(kind))
@@ -225,7 +246,11 @@ func (v *worksheetView) kindList(rows []int, label string) *forms.Input {
 	return asList(in, kinds, func(kind string) string { return titles[annex.Kind(kind)] })
 }
 
-// officeList returns the list for the office of some rows.
+// officeList returns the drop-down list with which the user chooses which office performs the given rows of an imported
+// table.
+//
+// A step's text may name who performs it (its actor), such as "Chair of the commune". For such a step, the empty choice
+// means the office that was chosen for that actor. For any other row, it means the office that runs the procedure.
 func (v *worksheetView) officeList(rows []int, label string) *forms.Input {
 	row := &v.rows[rows[0]]
 	offices := append([]string{""}, slices.Sorted(maps.Keys(v.offices))...)
@@ -237,11 +262,15 @@ func (v *worksheetView) officeList(rows []int, label string) *forms.Input {
 	})
 }
 
-// roleList returns the list for the role of some rows.
+// roleList returns the drop-down list with which the user chooses which role performs the given rows of an imported
+// table. The choices are the front desk, general ranks such as officer or signer, and the officer and head of each
+// known division.
 func (v *worksheetView) roleList(rows []int, label string) *forms.Input {
 	row := &v.rows[rows[0]]
 	var roles []string
-	// The empty choice leaves a step with the role of its actor. The row of an actor has no such role to fall back on.
+	// An actor is the document's text for who performs a step. The worksheet has an extra row for each actor, which
+	// gives the actor a role. The empty choice makes a step inherit that role, so the actor's own row has no empty
+	// choice.
 	if row.Kind != annex.KindActor {
 		roles = append(roles, "")
 	}
@@ -249,7 +278,7 @@ func (v *worksheetView) roleList(rows []int, label string) *forms.Input {
 	for _, rank := range procedure.Ranks {
 		roles = append(roles, rank.Name)
 	}
-	// As in the import's proposals, only officers and heads work in a division.
+	// Offer only officers and heads for each division, as the importer does in its own guesses.
 	for _, division := range slices.Sorted(maps.Keys(v.divisions)) {
 		roles = append(roles, procedure.RankOfficer+"@"+division, procedure.RankHead+"@"+division)
 	}
@@ -261,16 +290,18 @@ func (v *worksheetView) roleList(rows []int, label string) *forms.Input {
 		case v.hasActor(rows[0]):
 			return v.tr("Same as the actor's")
 		}
-		return v.tr("Choose a role") // there is no actor to take it from, as in a step that names nobody
+		return v.tr("Choose a role") // the row names no actor from which to inherit a role
 	})
 }
 
-// hasActor reports whether a row is a step that names an actor, whose office and role it has unless it says otherwise.
+// hasActor reports whether worksheet row i is a step whose text names who performs it (its actor). Such a step inherits
+// the actor's office and role, unless the row overrides them.
 func (v *worksheetView) hasActor(i int) bool {
 	return isStepKind(v.rows[i].Kind) && v.report.Readings[i].Actor != ""
 }
 
-// waitList returns the list that says what some waits wait for.
+// waitList returns the drop-down list for worksheet rows that describe a waiting period. The user chooses whether the
+// case waits for the applicant, or until the period has passed.
 func (v *worksheetView) waitList(rows []int, label string) *forms.Input {
 	in := v.field(annexFieldOwner, rows, label, v.rows[rows[0]].Owner)
 	return asList(in, []string{waitsForApplicant, waitsForDate}, v.waitTitle)
@@ -283,16 +314,19 @@ func (v *worksheetView) waitTitle(owner string) string {
 	return v.tr("Waits for the applicant")
 }
 
-// meaningList returns the list for the meaning of a column in some columns rows.
+// meaningList returns the drop-down list with which the user says what a column of an imported table contains, such as
+// the task or the time limit. The importer stores these meanings in a special row below each table's heading. The given
+// rows must be such rows, of kind [annex.KindColumns].
 func (v *worksheetView) meaningList(rows []int, column int) *forms.Input {
 	meanings := []string{
 		annex.MeansNumber, annex.MeansDuty, annex.MeansActor, annex.MeansTime, remoteTime, annex.MeansNothing,
 	}
-	heading := rows[0] - 1 // a columns row directly follows its heading
+	heading := rows[0] - 1 // a KindColumns row directly follows its heading row
 	return asList(v.cell(rows, column, v.columnTitle(heading, column)), meanings, v.meaningTitle)
 }
 
-// columnTitle returns what a heading calls a column. heading is -1 for a row above the first heading.
+// columnTitle returns the title of a column in an imported table. The heading parameter is the index of the table's
+// heading row, or -1 if there is none. A column without a title gets a numbered one, such as "Column 1" for column 0.
 func (v *worksheetView) columnTitle(heading, column int) string {
 	if heading >= 0 && cellOf(&v.rows[heading], column) != "" {
 		return cellOf(&v.rows[heading], column)
@@ -300,7 +334,9 @@ func (v *worksheetView) columnTitle(heading, column int) string {
 	return v.tr("Column %d", column+1)
 }
 
-// meanings returns the meanings of the columns under a heading. It returns nil for -1, which stands for no heading.
+// meanings returns what each column of an imported table contains, as values such as [annex.MeansTime]. The heading
+// parameter is the index of the table's heading row, and the meanings are stored in the next row. The result is nil if
+// heading is -1 (no heading) or is the last row.
 func (v *worksheetView) meanings(heading int) []string {
 	if heading < 0 || heading+1 == len(v.rows) {
 		return nil
@@ -308,15 +344,17 @@ func (v *worksheetView) meanings(heading int) []string {
 	return v.rows[heading+1].Cells
 }
 
-// text returns the words of a row: its duty or title, or else all its cells but the time, which is shown apart.
+// text returns a one-line description of row i of the imported tables. For a step, this is its task, and for a title
+// row it is the numbered title. For a heading, or a row without a recognised text, the cells are joined with " · ". The
+// row's time limit is left out, because the page shows it separately.
 func (v *worksheetView) text(i int) string {
 	reading := &v.report.Readings[i]
 	if v.rows[i].Kind == annex.KindHeading {
 		return strings.Join(v.rows[i].Cells, " · ")
 	}
 	if reading.Duty != "" || reading.Actor != "" {
-		// The number of a title says which procedure or case it is. Those of steps would only be noise beside the
-		// lines.
+		// Include a title's number, which identifies the procedure or its variant. Step numbers would only be noise
+		// beside the line numbers.
 		needsNumber := v.rows[i].Kind == annex.KindTitle && !strings.HasPrefix(reading.Duty, reading.Number)
 		if needsNumber {
 			return reading.Number + " " + reading.Duty
@@ -329,8 +367,9 @@ func (v *worksheetView) text(i int) string {
 	return strings.Join(cells, " · ")
 }
 
-// abridge shortens a text to a number of words, for a place in which it cannot wrap. It keeps the end too, because that
-// is where the cases of one procedure differ.
+// abridge shortens a text for a place where it cannot wrap. It keeps at most the given number of words, and replaces
+// the middle ones with an ellipsis. For example, abridge("a b c d e f", 4) is "a b … e f". The end is kept because
+// similar procedures often differ only at the end of their titles.
 func abridge(text string, most int) string {
 	words := strings.Fields(text)
 	if len(words) <= most {

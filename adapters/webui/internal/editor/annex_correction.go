@@ -17,45 +17,51 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// This file applies the form of the annex page to its worksheet. Each control changes the cells that the user could
-// also change in the workbook.
+// This file applies the corrections that a user posts from the import page to the worksheet, the editable copy of the
+// imported tables. Each control changes cells that the user could also edit in the downloaded Excel file.
 //
-// An input is named FIELD.ROWS, or cell.ROWS.COLUMN for a cell of the annex. ROWS are indexes into the worksheet that
-// the form carries, joined by "-", so one input answers a question for all its rows.
+// An input is named FIELD.ROWS, or cell.ROWS.COLUMN for a cell of the imported tables. ROWS is a list of indexes into
+// the posted worksheet, joined by "-". For example, the input "owner.3-7" sets the role in rows 3 and 7.
 
-// The fields of a row that an input can change.
+// On the import page, an input is named FIELD.ROWS. For example, "owner.3-7" sets the role in rows 3 and 7 of the
+// worksheet. These constants are the values of FIELD. Most correspond to a field of [annex.Row], in which At is the
+// office and Owner is the role.
 const (
-	annexFieldAt      = "at"
-	annexFieldCell    = "cell"
-	annexFieldDecides = "decides" // ROWS decide now, and the value names the rows that shall decide instead
+	annexFieldAt   = "at"
+	annexFieldCell = "cell"
+	// This input chooses the step that signs the result. ROWS is the current choice, and the value is the new one.
+	annexFieldDecides = "decides"
 	annexFieldIssues  = "issues"
 	annexFieldKind    = "kind"
 	annexFieldOwner   = "owner"
-	// These two take an office or a role in words, if the lists do not offer it. Inputs are applied in the order of
-	// their names, so they prevail over the lists.
+	// These two inputs take an office or a role as free text, for when the drop-down lists lack it. They override the
+	// lists, because inputs are applied in alphabetical order.
 	annexFieldTypedAt    = "typed_at"
 	annexFieldTypedOwner = "typed_owner"
 )
 
-// What a wait waits for, which its owner says.
+// Values of annex.Row.Owner in a row that describes a waiting period. They say what the case waits for.
 const (
 	waitsForApplicant = string(procedure.WaitsForApplicant)
 	waitsForDate      = string(procedure.WaitsForDate)
 )
 
-// annexFocus is the place in a worksheet that the user has asked for. The zero value leaves the choice to the page.
+// annexFocus says which rows of the imported tables the page should show, and which row is being edited. With the zero
+// value, the page chooses the rows itself.
 type annexFocus struct {
-	row       int  // the page shows the part that has this row
-	hasRow    bool // row is set
+	row       int  // show the part of the worksheet that contains this row
+	hasRow    bool // whether row is set
 	edited    int  // the row whose cells are shown as inputs
-	hasEdited bool // edited is set
-	// refused has the inputs of a form whose corrections were refused, so that the page shows them again; otherwise
-	// nil.
+	hasEdited bool // whether edited is set
+	// refused holds the posted values if the corrections were refused, so that the page can show them again. Otherwise
+	// it is nil.
 	refused url.Values
 }
 
-// correct applies the posted form to the page's worksheet, and reads the result like an uploaded file. If that is
-// refused, the page keeps its report, and the focus is that of the page which sent the form.
+// correct applies the user's posted corrections to the worksheet (the editable copy of the imported tables), and runs
+// the importer again to update p.Report. It returns the rows that the page should show next.
+//
+// On error, p.Report is unchanged, and the returned focus restores the user's previous view and input.
 func (p *annexPage) correct(ctx context.Context, posted url.Values, options annex.Options) (annexFocus, error) {
 	before := p.Report
 	draft := newCorrection(before.Worksheet.Rows)
@@ -70,7 +76,7 @@ func (p *annexPage) correct(ctx context.Context, posted url.Values, options anne
 
 	focus := draft.focus(posted)
 	rows := draft.result(posted)
-	// A form that changes no row, such as one that only opens another tab, needs no second reading.
+	// Do not run the importer again if no row changed, as when the user only switched tabs.
 	if reflect.DeepEqual(rows, before.Worksheet.Rows) {
 		return focus, nil
 	}
@@ -78,16 +84,16 @@ func (p *annexPage) correct(ctx context.Context, posted url.Values, options anne
 	if err := p.readRows(ctx, rows, options); err != nil {
 		return draft.formerFocus(posted), err
 	}
-	// If checks are taken off, the rows are read once more, so that the report has their questions as open.
+	// If any rows were unchecked, import once more, so that the report lists their questions as open.
 	if reopenChangedFigures(before, p.Report) {
 		if err := p.readRows(ctx, p.Report.Worksheet.Rows, options); err != nil {
-			p.Report = before // the first reading has replaced it
+			p.Report = before // undo the first readRows
 			return draft.formerFocus(posted), err
 		}
 	}
 
-	// The reading adds a row for each new actor after those of the known actors. That moves the rows of the annex down,
-	// so a focus on one of them moves too.
+	// The importer inserts a row for each new actor after the existing actor rows. This moves the document's rows down,
+	// so adjust the focus to match.
 	actorRows := countActorRows(rows)
 	shift := countActorRows(p.Report.Worksheet.Rows) - actorRows
 	for _, index := range []*int{&focus.row, &focus.edited} {
@@ -98,8 +104,9 @@ func (p *annexPage) correct(ctx context.Context, posted url.Values, options anne
 	return focus, nil
 }
 
-// inputBytes measures the work that a form's inputs ask for. An input is applied to each of its rows, so a small forged
-// form could otherwise fill the memory and keep the server busy.
+// inputBytes estimates how many bytes the posted corrections would write into the worksheet. One input can apply to
+// many rows: "owner.3-7-9" writes its value three times. The caller limits this size, because a small forged form could
+// otherwise exhaust the server's memory and CPU.
 func inputBytes(posted url.Values) (size int64) {
 	for name, values := range posted {
 		_, place, isInput := strings.Cut(name, ".")
@@ -116,7 +123,8 @@ func inputBytes(posted url.Values) (size int64) {
 	return size
 }
 
-// readRows is like read, for the rows of a worksheet.
+// readRows runs the importer on a worksheet with the given rows, and replaces p.Report with the result. On error, p is
+// unchanged.
 func (p *annexPage) readRows(ctx context.Context, rows []annex.Row, options annex.Options) error {
 	content, err := worksheetCSV(&annex.Worksheet{Rows: rows})
 	if err != nil {
@@ -125,10 +133,15 @@ func (p *annexPage) readRows(ctx context.Context, rows []annex.Row, options anne
 	return p.read(ctx, content, options)
 }
 
-// reopenChangedFigures unchecks the rows whose checks would accept a time or a sum about which the user was never
-// asked, and reports whether there are any. Otherwise a total that was kept once would hide every later slip in a step.
+// reopenChangedFigures makes the importer ask again about time limits that have changed since the user accepted them.
+// For example, a user may accept a total that differs from the sum of the steps. That acceptance must not also hide a
+// later typing mistake in a step.
+//
+// It compares the importer's reports from before and after the user's latest corrections. If the figures of an answered
+// question have changed, it clears IsChecked in that question's rows of after.Worksheet. It reports whether there was
+// any such question.
 func reopenChangedFigures(before, after *annex.Report) (hasReopened bool) {
-	wasAsked := map[string]bool{} // by the text of a question, which quotes its figures
+	wasAsked := map[string]bool{} // keyed by the question's text, which includes the figures
 	for _, question := range slices.Concat(before.Questions, before.Answered) {
 		wasAsked[question.Text] = true
 	}
@@ -156,11 +169,13 @@ func countActorRows(rows []annex.Row) (count int) {
 	return count
 }
 
-// correction is a worksheet while a form is applied to it.
+// correction holds the rows of a worksheet (the editable copy of imported tables) while the user's posted changes are
+// applied to them.
 type correction struct {
-	shown []annex.Row // as the form showed them; never changed
-	rows  []annex.Row // with the changes so far, at the same indexes
-	// decidesInstead maps the ROWS of an input that has moved the decision to those that decide now.
+	shown []annex.Row // the rows as the user saw them; never modified
+	rows  []annex.Row // the rows with the changes so far, at the same indexes
+	// decidesInstead records where the user has moved the mark for the step that signs the result. It maps the old rows
+	// to the new rows, each written as in "3-7". See moveDecision.
 	decidesInstead map[string]string
 }
 
@@ -172,7 +187,8 @@ func newCorrection(shown []annex.Row) *correction {
 	return &correction{shown: shown, rows: rows, decidesInstead: map[string]string{}}
 }
 
-// joinRows returns indexes as the ROWS of an input or a button.
+// joinRows encodes worksheet row indexes for use in the name or value of a form control. For example, 3 and 7 become
+// "3-7".
 func joinRows(indexes ...int) string {
 	texts := make([]string, len(indexes))
 	for i, index := range indexes {
@@ -181,21 +197,23 @@ func joinRows(indexes ...int) string {
 	return strings.Join(texts, "-")
 }
 
-// indexes is the inverse of joinRows. It leaves out whatever is no row of the worksheet.
+// indexes parses a list of worksheet row indexes such as "3-7", as written by joinRows. It skips any part that is not a
+// number or is out of range.
 func (c *correction) indexes(joined string) (indexes []int) {
 	for text := range strings.SplitSeq(joined, "-") {
 		index, err := strconv.Atoi(text)
 		if err != nil {
 			continue
 		}
-		if index < len(c.rows) { // "-" separates, so no index is negative
+		if index < len(c.rows) { // index cannot be negative, because "-" is the separator
 			indexes = append(indexes, index)
 		}
 	}
 	return indexes
 }
 
-// index returns the one row that a button names, if it names one.
+// index parses a form value that holds one worksheet row index. It reports false unless the value contains exactly one
+// valid index.
 func (c *correction) index(value string) (index int, ok bool) {
 	indexes := c.indexes(value)
 	if len(indexes) != 1 {
@@ -204,7 +222,9 @@ func (c *correction) index(value string) (index int, ok bool) {
 	return indexes[0], true
 }
 
-// apply makes the changes of all inputs, and then that of the button which confirms or reopens a question.
+// apply updates c.rows from the posted form. It first applies the inputs that edit rows, in alphabetical order of their
+// names. It then handles the buttons "confirm" and "reopen", which mark the rows of one of the importer's questions as
+// accepted or not accepted.
 func (c *correction) apply(posted url.Values) {
 	for _, name := range slices.Sorted(maps.Keys(posted)) {
 		field, place, _ := strings.Cut(name, ".")
@@ -221,19 +241,22 @@ func (c *correction) apply(posted url.Values) {
 	}
 }
 
-// applyInput applies one input to its rows, unless the user has left it as it was shown. The same cell can have an
-// input in a question and another in the table, and the untouched one must not undo the other.
+// applyInput applies one posted input to the worksheet. An input is named FIELD.ROWS or cell.ROWS.COLUMN. For example,
+// "owner.3-7" sets the role in rows 3 and 7. The field, joined and column parameters hold FIELD, ROWS and COLUMN.
+//
+// A value that the user left unchanged is ignored. The page can have two inputs for the same cell, and the untouched
+// input must not undo the edited one.
 func (c *correction) applyInput(field, joined, column, value string) {
 	indexes := c.indexes(joined)
-	if len(indexes) == 0 { // apply also passes the form's other values, such as its buttons, whose names have no ROWS
+	if len(indexes) == 0 { // other form values, such as buttons, have no ROWS in their names
 		return
 	}
-	if field == annexFieldDecides { // its value names other rows, which change too
+	if field == annexFieldDecides { // the value lists other rows, which change too
 		c.moveDecision(joined, value)
 		return
 	}
 
-	shown := &c.shown[indexes[0]] // an input for several rows shows the first
+	shown := &c.shown[indexes[0]] // an input for several rows displays the value of the first row
 	for _, i := range indexes {
 		row := &c.rows[i]
 		switch {
@@ -245,10 +268,10 @@ func (c *correction) applyInput(field, joined, column, value string) {
 			row.Owner = value
 		case field == annexFieldIssues && value != shown.Issues:
 			row.Issues = value
-		// The two inputs in words start out empty, so an empty one is untouched.
+		// The two free-text inputs start out empty, so an empty value means no change.
 		case field == annexFieldTypedAt && value != "":
-			// NameOf joins words with dashes, but the name of an office has underscores. Words that give no name stay
-			// as they are, for the import to refuse, because an empty name would silently clear the office.
+			// NameOf joins words with dashes, but office names use underscores. If the text gives no name, keep the
+			// text so that the importer refuses it. An empty name would silently clear the office.
 			row.At = cmp.Or(strings.ReplaceAll(annex.NameOf(value), "-", "_"), value)
 		case field == annexFieldTypedOwner && value != "":
 			row.Owner = annex.RoleOf(value)
@@ -258,11 +281,15 @@ func (c *correction) applyInput(field, joined, column, value string) {
 	}
 }
 
-// maxAnnexColumns bounds the column that an input can name, and so the memory that a forged form can claim. It is
-// above what a worksheet may have.
+// maxAnnexColumns limits the column index in a posted input, so that a forged form cannot allocate a huge row. The
+// limit is higher than any valid worksheet needs.
 const maxAnnexColumns = 64
 
-// setCell sets a cell of the annex in a row, unless the value is that of the row which its input showed.
+// setCell stores a posted value in row.Cells, and extends the row if necessary. The column index is given as decimal
+// text, and an invalid index is ignored.
+//
+// The shown parameter is the row as the form displayed it. If the user left the displayed value unchanged, setCell does
+// nothing.
 func setCell(row, shown *annex.Row, columnText, value string) {
 	column, err := strconv.Atoi(columnText)
 	if err != nil {
@@ -278,7 +305,7 @@ func setCell(row, shown *annex.Row, columnText, value string) {
 	row.Cells[column] = value
 }
 
-// cellOf returns a cell of the annex, or "" if the row is shorter.
+// cellOf returns row.Cells[column], or "" if the row has no such column.
 func cellOf(row *annex.Row, column int) string {
 	if column >= len(row.Cells) {
 		return ""
@@ -286,33 +313,36 @@ func cellOf(row *annex.Row, column int) string {
 	return row.Cells[column]
 }
 
-// setKind changes the kind of a row, and drops marks that were meant for its former kind.
+// setKind changes the kind of worksheet row i, for example from a note to a step, and resets the settings that depended
+// on the old kind. If the row becomes a heading, the notes directly below it lose their kind, so that the importer
+// classifies them again.
 func (c *correction) setKind(i int, kind annex.Kind) {
 	row := &c.rows[i]
 	if kind == annex.KindHeading {
-		// The rows below may have become notes only for want of this heading, so they are guessed again.
+		// The rows below may have been taken for notes only because this heading was not recognised.
 		for below := i + 1; below < len(c.rows) && c.rows[below].Kind == annex.KindNote; below++ {
 			c.rows[below].Kind = ""
 		}
 	}
 
-	// Only a step and an alternative read these marks alike. Another kind could misread them or be refused for them, as
-	// a wait is for the role of a step.
+	// Keep these fields only when switching between a step and an alternative step. They mean something else in other
+	// kinds of row. For example, Owner is a role in a step, but in a waiting period it says what the case waits for.
 	if !isStepKind(row.Kind) || !isStepKind(kind) {
 		row.At = ""
 		row.Owner = ""
 		row.Issues = ""
 	}
-	if kind == annex.KindWait { // a new wait starts out as one for the applicant, which the user can change in its list
+	if kind == annex.KindWait { // default to waiting for the applicant; the user can change that
 		row.Owner = waitsForApplicant
 	}
 	row.Kind = kind
-	row.Decides = false   // the import proposes a deciding step for a procedure that is left without one
-	row.IsChecked = false // it accepted the row as another kind
+	row.Decides = false   // if a procedure is left without a deciding step, the importer proposes one
+	row.IsChecked = false // the user accepted the row only as its old kind
 }
 
-// dropJoinedDecisions takes the decision from the steps above each row that is no longer a title. The steps below that
-// row join their procedure, and a procedure has only one deciding step.
+// dropJoinedDecisions ensures that merging two imported procedures does not leave two deciding steps (steps that sign
+// the result). Procedures merge when the user changes the title row between them to another kind of row. The function
+// then clears Decides in the rows of the upper procedure.
 func (c *correction) dropJoinedDecisions() {
 	isJoined := false
 	for i := range slices.Backward(c.rows) {
@@ -327,10 +357,12 @@ func (c *correction) dropJoinedDecisions() {
 	}
 }
 
-// isStepKind reports whether somebody acts in rows of a kind.
+// isStepKind reports whether a worksheet row of the given kind describes a task that somebody performs.
 func isStepKind(kind annex.Kind) bool { return kind == annex.KindStep || kind == annex.KindAlternative }
 
-// moveDecision takes the decision from some steps and gives it to others.
+// moveDecision changes which imported steps are marked as deciding, that is, as signing the result. Both parameters are
+// lists of worksheet row indexes such as "3-7". The first lists the rows that lose the mark, and the second lists the
+// rows that get it.
 func (c *correction) moveDecision(from, to string) {
 	if to == from {
 		return
@@ -345,8 +377,12 @@ func (c *correction) moveDecision(from, to string) {
 	c.decidesInstead[from] = to
 }
 
-// confirm checks the rows of a question. It leaves a row unchecked if the same form corrects it: the correction closes
-// the question by itself, and a check would also accept any other doubt about that row unseen.
+// confirm handles the button with which the user answers a question that the importer asked about some rows. It marks
+// those rows as accepted (IsChecked). The joined parameter lists their indexes, as in "3-7". If the user answered by
+// choosing another step to sign the result, that step's rows are marked instead.
+//
+// If the same form also corrects a row, that row is not marked. The correction already settles the question, and the
+// mark would silently accept any new question about the row.
 func (c *correction) confirm(joined string) {
 	if instead, isMoved := c.decidesInstead[joined]; isMoved {
 		joined = instead
@@ -358,15 +394,20 @@ func (c *correction) confirm(joined string) {
 		hasOtherMarks := row.Kind != shown.Kind || row.At != shown.At || row.Owner != shown.Owner
 		hasLostDecision := shown.Decides && !row.Decides
 		isCorrected := hasOtherMarks || hasLostDecision || !slices.Equal(row.Cells, shown.Cells)
-		needsCheck := row.Kind == annex.KindColumns // a second column of times is asked about whatever it means
+		// A row that describes a table's columns always needs the mark. The importer keeps asking about a second column
+		// of time limits until the row is accepted.
+		needsCheck := row.Kind == annex.KindColumns
 		if needsCheck || !isCorrected {
 			row.IsChecked = true
 		}
 	}
 }
 
-// acceptsNobody reports whether the form has checked a step that names nobody, instead of saying who does it. The page
-// proposes no role for such a step, so the user would accept one unseen.
+// acceptsNobody reports whether the user has accepted an imported step without saying who performs it. The open
+// parameter lists the importer's unanswered questions from before the form was posted.
+//
+// The importer asks who performs a step if the document names nobody. The page suggests no role for such a step, so
+// accepting it unchanged would accept a role that the user has not seen. The caller rejects such a form.
 func (c *correction) acceptsNobody(open []annex.Question) bool {
 	isCheckedStep := func(i int) bool { return c.rows[i].Kind == annex.KindStep && c.rows[i].IsChecked }
 	return slices.ContainsFunc(open, func(question annex.Question) bool {
@@ -374,9 +415,11 @@ func (c *correction) acceptsNobody(open []annex.Question) bool {
 	})
 }
 
-// focus returns the place that the form asks for.
+// focus returns which rows the import page should show after the posted form has been applied. The page shows one part
+// of the worksheet at a time, and the form value "part" or "open" selects that part. The user can also edit one row:
+// the row named by "edit", or the row that "add" has just inserted.
 func (c *correction) focus(posted url.Values) (focus annexFocus) {
-	if !posted.Has("confirm") { // after an answer, the page moves on to a procedure that is still withheld
+	if !posted.Has("confirm") { // after an answer, let the page move on to a procedure that still has questions
 		focus.row, focus.hasRow = c.index(posted.Get("part"))
 	}
 	if row, ok := c.index(posted.Get("open")); ok {
@@ -391,7 +434,8 @@ func (c *correction) focus(posted url.Values) (focus annexFocus) {
 	return focus
 }
 
-// formerFocus returns the place that the form's own page showed, with all that the user has entered there.
+// formerFocus returns the worksheet rows that the user was viewing when the form was posted, together with the posted
+// values. It is used to show the same page again, with the user's input, after the corrections were refused.
 func (c *correction) formerFocus(posted url.Values) annexFocus {
 	focus := annexFocus{refused: maps.Clone(posted)}
 	focus.row, focus.hasRow = c.index(posted.Get("shown_part"))
@@ -399,7 +443,9 @@ func (c *correction) formerFocus(posted url.Values) annexFocus {
 	return focus
 }
 
-// result returns the corrected rows, with the row that the form adds and without the one that it removes.
+// result returns the corrected worksheet rows, after inserting or deleting a row if the posted form asks for that. The
+// form value "add" inserts an empty step below the given row, and "remove" deletes the given row. A row that describes
+// a table's columns is dropped if the heading row above it is gone.
 func (c *correction) result(posted url.Values) []annex.Row {
 	above, isAdding := c.index(posted.Get("add"))
 	removed, isRemoving := c.index(posted.Get("remove"))

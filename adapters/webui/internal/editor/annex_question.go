@@ -12,20 +12,26 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// annexQuestion is a doubt about some rows, with the controls that answer it for all of them.
+// annexQuestion is a question that the import page asks about an annex (a document with tables of procedure steps). The
+// importer asks when it is unsure how to read some rows. One answer applies to all those rows.
 type annexQuestion struct {
-	Text  string // the question
-	Where string // its lines, and the procedure that it concerns or their number
-	Rows  string // its rows, as joinRows writes them
-	Row   int    // the row at which the table shows it best
-	// Controls correct the rows of an open question. Without any, the user keeps the rows or corrects the table.
-	Controls  []*forms.Input
-	Answer    string // what the user has confirmed; "" while it is open
-	IsOfActor bool   // it is about the row of an actor, which has a tab of its own
-	IsYesOrNo bool   // confirming may replace a published procedure, so the button must not speak of keeping
+	Text  string // the wording of the question
+	Where string // the line numbers, and the title or count of the affected procedures
+	Rows  string // the indexes of the rows in question, formatted by joinRows
+	Row   int    // the index of the table row that the question links to
+	// Controls are the inputs for correcting the rows of an open question. If there are none, the user either accepts
+	// the rows or edits them in the table.
+	Controls []*forms.Input
+	Answer   string // the user's answer, or "" while the question is open
+	// IsOfActor reports whether the question is about who performs a step. The page shows those rows on a separate tab.
+	IsOfActor bool
+	// IsYesOrNo marks the question of whether a table amends a published procedure. Its button reads "Yes" instead of
+	// "Keep as it stands".
+	IsYesOrNo bool
 }
 
-// openQuestions returns the questions that withhold procedures.
+// openQuestions returns the importer's unanswered questions, up to [forms.MaxListedDiagnostics], with the inputs for
+// answering them. A procedure cannot be published while it has an unanswered question.
 func (v *worksheetView) openQuestions() (questions []annexQuestion) {
 	for _, question := range ui.FirstN(v.report.Questions, forms.MaxListedDiagnostics) {
 		shown := v.question(&question)
@@ -36,7 +42,7 @@ func (v *worksheetView) openQuestions() (questions []annexQuestion) {
 	return questions
 }
 
-// answeredQuestions returns the questions that the user has dealt with.
+// answeredQuestions returns the importer's questions that the user has already answered, with the answers.
 func (v *worksheetView) answeredQuestions() (questions []annexQuestion) {
 	for _, question := range v.report.Answered {
 		shown := v.question(&question)
@@ -46,12 +52,13 @@ func (v *worksheetView) answeredQuestions() (questions []annexQuestion) {
 	return questions
 }
 
-// question describes a doubt and says where it arises. The caller adds the controls or the answer.
+// question prepares one of the importer's questions for display. It adds where the question arises in the imported
+// document, such as "Line 4, 9 · 2 procedures". The caller sets Controls or Answer.
 func (v *worksheetView) question(question *annex.Question) annexQuestion {
 	const mostLines = 5
 	var lines []string
 	for _, line := range question.Lines {
-		if line > 0 { // a row that the user has added has no line
+		if line > 0 { // a row that the user added has no line number
 			lines = append(lines, strconv.Itoa(line))
 		}
 	}
@@ -61,7 +68,7 @@ func (v *worksheetView) question(question *annex.Question) annexQuestion {
 
 	shown := annexQuestion{Text: question.Text, Rows: joinRows(question.Rows...), Row: question.Rows[0]}
 	shown.Where = v.tr("%d {procedure|procedures}", len(question.Procedures))
-	// A single procedure is named instead of counted, unless its table has no title.
+	// If only one procedure is affected, show its title instead of the count.
 	if len(question.Procedures) == 1 {
 		title := v.report.Procedures[question.Procedures[0]].Title
 		shown.Where = cmp.Or(abridge(title, 18), shown.Where)
@@ -70,8 +77,8 @@ func (v *worksheetView) question(question *annex.Question) annexQuestion {
 		shown.Where = v.tr("Line %s", strings.Join(lines, ", ")) + " · " + shown.Where
 	}
 
-	// The table shows neither the row of an actor nor that with the meanings of a heading's columns. A question about
-	// one of those leads to the first procedure that it concerns.
+	// The table does not show actor rows, or the rows that hold the meanings of columns. Link a question about such a
+	// row to the first affected procedure instead.
 	kind := v.rows[shown.Row].Kind
 	shown.IsOfActor = kind == annex.KindActor
 	if shown.IsOfActor || kind == annex.KindColumns {
@@ -80,8 +87,11 @@ func (v *worksheetView) question(question *annex.Question) annexQuestion {
 	return shown
 }
 
-// controls returns the inputs that correct the cause of a doubt. It returns nil for a doubt about the total, which has
-// no one cause, and for one about which procedure a table amends, which no mark of the worksheet says.
+// controls returns the form inputs for answering a question that the importer asks about some rows. The user answers by
+// correcting those rows.
+//
+// It returns nil if the question has no particular cell to correct. Examples are a total time that differs from the sum
+// of the steps, and whether a table amends a published procedure.
 func (v *worksheetView) controls(question *annex.Question) []*forms.Input {
 	rows := question.Rows
 	switch question.Code {
@@ -105,7 +115,12 @@ func (v *worksheetView) controls(question *annex.Question) []*forms.Input {
 	return nil
 }
 
-// doubtedColumns returns the columns of a columns row that have the times of a class, or else those of any times.
+// doubtedColumns returns the indexes of the columns that the user must check in an imported table. The importer asks
+// for this check when a table has more than one column of time limits.
+//
+// If some columns were read as limits for a class of districts, such as remote districts, the result lists only those.
+// Otherwise it lists all the time columns. The given row must be of [annex.KindColumns], which holds the meaning of
+// each column.
 func (v *worksheetView) doubtedColumns(row int) []int {
 	var ordinary, ofClasses []int
 	for column, meaning := range v.rows[row].Cells {
@@ -122,8 +137,9 @@ func (v *worksheetView) doubtedColumns(row int) []int {
 	return ordinary
 }
 
-// timeInputs returns an input for each column of times in some rows. It returns none if the rows have their times in
-// different columns.
+// timeInputs returns the inputs for correcting the time limits in the given rows of an imported table. There is one
+// input for each column of time limits, and it edits all the rows at once. The result is nil if the rows do not all
+// have the same column layout.
 func (v *worksheetView) timeInputs(rows []int) (inputs []*forms.Input) {
 	meanings := v.meanings(v.report.Readings[rows[0]].Heading)
 	for _, i := range rows[1:] {
@@ -140,23 +156,26 @@ func (v *worksheetView) timeInputs(rows []int) (inputs []*forms.Input) {
 	return inputs
 }
 
-// decidingList returns the list of the steps that could decide instead of a doubt's rows. It offers only those that
-// all of the doubt's procedures have, by their actor and duty.
+// decidingList returns a drop-down list for choosing the deciding step, which is the step that signs a procedure's
+// result. The page shows the list when the importer is unsure which step that is.
+//
+// One question can cover several procedures, so the list offers only steps that all of them have.
 func (v *worksheetView) decidingList(question *annex.Question) *forms.Input {
 	list := v.field(annexFieldDecides, question.Rows, v.tr("Deciding step"), joinRows(question.Rows...))
 	list.Kind = "select"
 
 	for _, step := range v.report.Procedures[question.Procedures[0]].Steps {
-		if step.WaitsFor != "" { // a wait cannot decide
+		if step.WaitsFor != "" { // a waiting period cannot be the deciding step
 			continue
 		}
 
-		// The value of a choice has a row for each procedure. For the step that decides already, those are the doubt's.
+		// The value of a choice lists the step's row in each procedure. For the current deciding step, these are the
+		// question's own rows.
 		rows := question.Rows
 		if !step.Decides {
 			rows = v.sameSteps(step.Row, question.Procedures[1:])
 		}
-		if rows != nil { // it is nil if another of the procedures lacks the step, or has it more than once
+		if rows != nil { // nil if another procedure lacks the step, or has it more than once
 			title := abridge(v.text(step.Row), 14) + " – " + abridge(step.Written, 8)
 			list.Choices = append(list.Choices, view.Choice{Value: joinRows(rows...), Title: title})
 		}
@@ -164,8 +183,12 @@ func (v *worksheetView) decidingList(question *annex.Question) *forms.Input {
 	return list
 }
 
-// sameSteps returns the row of a step, and of its counterpart in each of some other procedures. It returns nil unless
-// each has exactly one step with the same actor and duty.
+// sameSteps finds an imported step again in other procedures, so that one correction can apply to all of them. Two
+// steps match if the document names the same actor and describes the same work. The other procedures are given as
+// indexes into v.report.Procedures.
+//
+// The result is the step's own row index, followed by the row index of each match. It is nil unless every procedure has
+// exactly one match.
 func (v *worksheetView) sameSteps(row int, procedures []int) []int {
 	wanted := &v.report.Readings[row]
 	rows := []int{row}
@@ -185,7 +208,8 @@ func (v *worksheetView) sameSteps(row int, procedures []int) []int {
 	return rows
 }
 
-// answer says how the user has dealt with a doubt.
+// answer returns the text that shows how the user answered one of the importer's questions, such as the chosen role or
+// "Kept as it stands".
 func (v *worksheetView) answer(question *annex.Question) string {
 	row := &v.rows[question.Rows[0]]
 	switch {
@@ -199,8 +223,8 @@ func (v *worksheetView) answer(question *annex.Question) string {
 		return v.waitTitle(row.Owner)
 	case question.Code == annex.QuestionDecides:
 		return v.tr("This step decides")
-	// The answer about an actor names the marks that its row has. An empty office means the procedure's own, and is
-	// left unsaid. The role is empty if the user has cleared it in the workbook.
+	// Show the role and the office, whichever are set. An empty office means the office that runs the procedure. The
+	// role is empty if the user cleared it in the Excel file.
 	case question.Code == annex.QuestionActor && row.At != "" && row.Owner != "":
 		return v.roleTitle(row.Owner) + ", " + v.officeTitle(row.At)
 	case question.Code == annex.QuestionActor && row.At != "":
@@ -208,20 +232,23 @@ func (v *worksheetView) answer(question *annex.Question) string {
 	case question.Code == annex.QuestionActor && row.Owner != "":
 		return v.roleTitle(row.Owner)
 	}
-	// The user has checked the rows, which accepts them unchanged, and there is no choice to report.
+	// The user accepted the rows unchanged, so there is no choice to show.
 	return v.tr("Accepted unchanged")
 }
 
-// annexActor is the row of an actor, whose office and role hold for every step that names it.
+// annexActor is a row on the import page that maps an actor to an office and a role. An actor is the imported
+// document's text for who performs a step, such as "Chair of the commune". The mapping applies to every step with that
+// text.
 type annexActor struct {
 	Row          int
-	Written      string       // as the annex first writes it
-	HasQuestion  bool         // an open question is about it
-	Office, Role *forms.Input // the lists
-	Editor       *rowEditor   // nil unless the user is editing it
+	Written      string       // the text as it first appears in the document
+	HasQuestion  bool         // whether the importer has an open question about the actor
+	Office, Role *forms.Input // drop-down lists
+	Editor       *rowEditor   // nil unless the user is editing this row
 }
 
-// actors returns the rows of the actors.
+// actors returns a row for each distinct text that names who performs a step in the imported document. Each row has
+// drop-down lists for choosing the matching office and role.
 func (v *worksheetView) actors() (actors []annexActor) {
 	for _, actor := range v.report.Actors {
 		rows := []int{actor.Row}

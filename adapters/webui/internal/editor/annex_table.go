@@ -11,52 +11,58 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// annexTable is the part of a worksheet that the page shows, which is usually one procedure.
+// annexTable is the table in which the user reviews an imported annex (a document with tables of procedure steps). It
+// shows one part of the annex at a time, usually one procedure.
 type annexTable struct {
-	Parts     *forms.Input     // the list of all parts
-	Procedure *annex.Procedure // nil if the part belongs to none
-	Meanings  []*forms.Input   // of the columns of the annex
-	Times     []string         // the titles of the columns of times
-	Decides   string           // the name of the radio buttons that choose the deciding step
+	Parts     *forms.Input     // the drop-down list for switching to another part
+	Procedure *annex.Procedure // nil if the part has no procedure
+	Meanings  []*forms.Input   // a drop-down list for the meaning of each column of the annex
+	Times     []string         // the headings of the time limit columns
+	Decides   string           // the HTML name of the radio buttons for choosing which step decides the case
 	Rows      []annexRow
 }
 
-// Width returns the number of the table's columns: seven, and one for each of Times.
+// Width returns the number of columns in the HTML table: seven fixed columns, and one for each element of Times.
 func (t *annexTable) Width() int { return 7 + len(t.Times) }
 
-// annexRow is a row of the annex, and how it is understood.
+// annexRow is one row of an annexTable. It shows the imported text, and how the importer interpreted that text.
 type annexRow struct {
 	annex.Row
-	Index       int          // in the worksheet
-	Name        string       // tells it from the others in the labels of its controls
-	KindList    *forms.Input // changes its kind
-	Text, Actor string       // as written
-	Times       []string     // as written, one for each of the table's
-	// Role and Office are the titles of those that a step gets. Office is "" for the procedure's own.
+	Index       int          // the row's index in the worksheet
+	Name        string       // how input labels refer to the row, such as "line 12"
+	KindList    *forms.Input // the drop-down list for the row's kind, such as step, title or heading
+	Text, Actor string       // as written in the imported document
+	Times       []string     // as written, one for each element of annexTable.Times
+	// Role and Office say who performs a step. Office is "" for the office that runs the procedure.
 	Role, Office string
-	WaitList     *forms.Input // nil unless it is a wait
-	MayDecide    bool         // it is a step of the table's procedure
-	Editor       *rowEditor   // nil unless the user is editing it
+	WaitList     *forms.Input // chooses what the case waits for; nil unless the row is a waiting period
+	MayDecide    bool         // whether the row can be chosen as the step that signs the result
+	Editor       *rowEditor   // nil unless the user is editing this row
 }
 
-// rowEditor has an input for each cell of a row.
+// rowEditor holds the form inputs for editing one row of an imported table of procedure steps.
 type rowEditor struct {
-	Row          int
-	Cells, Marks []*forms.Input // the cells of the annex, and those that say how to read them
-	Above        int            // the row after which one is added; -1 for an actor, after which none can be
-	IsRemovable  bool           // it is not from the annex
+	Row int
+	// Cells edit the imported text. Marks edit how the row is interpreted, such as its role and office.
+	Cells, Marks []*forms.Input
+	// Above is the index of the row after which the user can insert a new row. It is -1 if no row can be inserted.
+	Above       int
+	IsRemovable bool // true for a row that is not in the imported document
 }
 
-// worksheetPart is the rows from first up to, but not including, end.
+// worksheetPart is a range of imported rows that the import page shows together. It includes the row at index first,
+// and excludes the row at index end.
 type worksheetPart struct {
 	first, end int
-	procedure  *annex.Procedure // to which some of them belong, or nil
+	procedure  *annex.Procedure // the procedure built from these rows, or nil
 }
 
-// maxPartRows bounds the inputs of a form. An annex in which no title was found would otherwise be a single part.
+// maxPartRows is the most imported rows that the page shows at a time, which limits the number of form inputs. Without
+// the limit, a document with no recognised titles would be shown all at once.
 const maxPartRows = 100
 
-// parts divides the rows of the annex, so that each row can be reached even if it belongs to no procedure.
+// parts divides the rows of the imported document into the parts that the page shows one at a time. A part is usually
+// one procedure. Rows that belong to no procedure are included too, so that the user can correct them.
 func (v *worksheetView) parts() []worksheetPart {
 	procedureOf := map[int]*annex.Procedure{}
 	for i := range v.report.Procedures {
@@ -77,16 +83,21 @@ func (v *worksheetView) parts() []worksheetPart {
 	return parts
 }
 
-// beginsPart reports whether a row, which may belong to a procedure, no longer fits into the part above it.
+// beginsPart reports whether row i of an imported document starts a new part. The import page shows one part at a time.
+// A new part starts at a title, at a different procedure, or when the current part is full.
+//
+// The above parameter is the part that holds the previous row. The procedure parameter is the procedure to which row i
+// belongs, or nil.
 func (v *worksheetView) beginsPart(i int, above *worksheetPart, procedure *annex.Procedure) bool {
 	isOfAnother := procedure != nil && above.procedure != nil && procedure != above.procedure
-	// The titles of parents stay with their first case, and so does a heading that directly follows them.
+	// Keep consecutive titles in one part, such as the title of a procedure and the title of its first variant.
 	isFirstTitle := v.rows[i].Kind == annex.KindTitle && v.rows[i-1].Kind != annex.KindTitle
 	return isOfAnother || isFirstTitle || i-above.first >= maxPartRows
 }
 
-// chosenPart returns the part that the user has asked for. Otherwise it prefers the first withheld procedure, and then
-// the first of all.
+// chosenPart selects which part of the imported document the page shows. It prefers the part with the row that the user
+// is editing or has selected. Otherwise it picks the first procedure about which the importer has an unanswered
+// question. Failing that, it picks the first procedure, or else the first part.
 func (v *worksheetView) chosenPart(parts []worksheetPart) worksheetPart {
 	preferences := []func(worksheetPart) bool{
 		func(p worksheetPart) bool {
@@ -104,7 +115,8 @@ func (v *worksheetView) chosenPart(parts []worksheetPart) worksheetPart {
 	return parts[0]
 }
 
-// partList returns the list from which the user chooses a part. The value of a part is its first row.
+// partList returns the drop-down list for switching between the parts of the imported document, with chosen selected.
+// The value of each option is the index of the part's first row.
 func (v *worksheetView) partList(parts []worksheetPart, chosen worksheetPart) *forms.Input {
 	var values []string
 	titles := map[string]string{}
@@ -123,7 +135,7 @@ func (v *worksheetView) partList(parts []worksheetPart, chosen worksheetPart) *f
 	return asList(list, values, func(value string) string { return titles[value] })
 }
 
-// rowName returns how the page refers to a row.
+// rowName returns the label of imported row i, such as "line 12", or "added row" if the user added the row.
 func (v *worksheetView) rowName(i int) string {
 	if v.rows[i].Line == 0 {
 		return v.tr("added row")
@@ -131,7 +143,8 @@ func (v *worksheetView) rowName(i int) string {
 	return v.tr("line %d", v.rows[i].Line)
 }
 
-// table returns the part of the worksheet that is on show, or nil if the annex has no rows.
+// table builds the table in which the user reviews the imported document. The table shows one part of the document,
+// usually one procedure. The result is nil if the document has no rows.
 func (v *worksheetView) table() *annexTable {
 	parts := v.parts()
 	if parts == nil {
@@ -140,48 +153,52 @@ func (v *worksheetView) table() *annexTable {
 
 	part := v.chosenPart(parts)
 	table := &annexTable{Parts: v.partList(parts, part), Procedure: part.procedure}
-	// The columns are those of the heading above the deciding step. A part without a procedure uses its last row.
+	// Use the column headings above the deciding step (the step that signs the result). If there is no such step, use
+	// the headings above the part's last row.
 	heading := v.report.Readings[part.end-1].Heading
 	var steps []annex.Step
 	if part.procedure != nil {
 		steps = part.procedure.Steps
 	}
-	var deciding string // the value of the radio button that is on
+	var deciding string // the value of the selected radio button
 	for _, step := range steps {
 		if step.Decides {
 			table.Decides = annexFieldDecides + "." + joinRows(step.Row)
 			deciding = v.takeEntered(table.Decides, joinRows(step.Row))
-			heading = v.report.Readings[step.Row].Heading // the part may end with the heading of the next
+			heading = v.report.Readings[step.Row].Heading // the part's last row may be the next table's heading
 		}
 	}
 
 	classes := v.addColumns(table, heading)
 	for i := part.first; i < part.end; i++ {
-		if v.rows[i].Kind == annex.KindColumns { // table.Meanings stands for it
+		if v.rows[i].Kind == annex.KindColumns { // already shown as table.Meanings
 			continue
 		}
 		row := v.row(i, classes)
-		// The radio buttons show what a refused form had chosen, if anything, and so may differ from the worksheet.
+		// If the submitted form was refused, keep the user's selection, even though the worksheet does not have it.
 		row.Decides = joinRows(i) == deciding
-		// An alternative decides only through its step. In a part without a procedure, table.Decides is "" and no row
-		// gets a button.
+		// Only a step gets a radio button, because an alternative row is merged into its step. In a part without a
+		// procedure, table.Decides is "" and no row gets a button.
 		row.MayDecide = row.Kind == annex.KindStep && table.Decides != ""
 		table.Rows = append(table.Rows, row)
 	}
 	return table
 }
 
-// addColumns adds the meanings of a heading's columns to the table, and the titles of its times. It returns the
-// classes that have a column of times.
+// addColumns sets up the columns of the table in which the user reviews an imported document. It fills in
+// table.Meanings and table.Times from the document's row of column headings. The heading parameter is the index of that
+// row, or -1 if there is none.
+//
+// It returns the classes of districts, such as "remote", that have their own column of time limits.
 func (v *worksheetView) addColumns(table *annexTable, heading int) (classes []string) {
 	table.Times = []string{v.meaningTitle(annex.MeansTime)}
 	meanings := v.meanings(heading)
-	if meanings == nil { // as for rows above the first heading
+	if meanings == nil { // for example, in rows above the first heading
 		return nil
 	}
 
-	// An annex repeats its heading for each table or page, and one correction holds for the columns rows of all those
-	// repetitions. A key stands for the words as published. A repetition with other meanings is left alone.
+	// A document repeats its headings for each table or page, so let one correction apply to all the copies. Copies
+	// have the same Key, which is a hash of the original words. Skip a copy whose columns have different meanings.
 	alike := []int{heading + 1}
 	for i, row := range v.rows {
 		isRepeated := i != heading && row.Kind == annex.KindHeading && row.Key == v.rows[heading].Key
@@ -192,7 +209,6 @@ func (v *worksheetView) addColumns(table *annexTable, heading int) (classes []st
 
 	for column, meaning := range meanings {
 		table.Meanings = append(table.Meanings, v.meaningList(alike, column))
-		// "time:CLASS" marks the limits for a class of districts, such as remote communes.
 		if class, isOfClass := strings.CutPrefix(meaning, annex.MeansTime+":"); isOfClass {
 			classes = append(classes, class)
 			table.Times = append(table.Times, v.meaningTitle(meaning))
@@ -201,14 +217,17 @@ func (v *worksheetView) addColumns(table *annexTable, heading int) (classes []st
 	return classes
 }
 
-// row returns a row of the table, with its ordinary time and those of the given classes.
+// row prepares row i of the imported document for display.
+//
+// A class of districts, such as "remote", can have its own time limits. The result's Times holds the default limit,
+// followed by the limit for each of the given classes.
 func (v *worksheetView) row(i int, classes []string) annexRow {
 	reading := &v.report.Readings[i]
 	row := annexRow{Row: v.rows[i], Index: i, Name: v.rowName(i), Text: v.text(i), Editor: v.editor(i)}
 	row.KindList = v.kindList([]int{i}, v.tr("Kind, %s", row.Name))
 
 	row.Times = make([]string, 1+len(classes))
-	if row.Kind == annex.KindHeading { // Text has all its cells
+	if row.Kind == annex.KindHeading { // Text already holds all the cells of a heading
 		return row
 	}
 	row.Actor = reading.Actor
@@ -229,7 +248,8 @@ func (v *worksheetView) row(i int, classes []string) annexRow {
 	return row
 }
 
-// editor returns the inputs for the cells of a row, or nil unless the user has asked to edit that row.
+// editor returns the form inputs for editing row i of the imported document. It returns nil unless the user has asked
+// to edit that row.
 func (v *worksheetView) editor(i int) *rowEditor {
 	if !v.focus.hasEdited || v.focus.edited != i {
 		return nil
@@ -239,25 +259,27 @@ func (v *worksheetView) editor(i int) *rowEditor {
 	rows := []int{i}
 	typedOffice := v.field(annexFieldTypedAt, rows, v.tr("Or type another office"), "")
 	typedRole := v.field(annexFieldTypedOwner, rows, v.tr("Or type another role"), "")
-	if row.Kind == annex.KindActor { // its lists of offices and roles are shown outside the editor
+	if row.Kind == annex.KindActor { // the lists of offices and roles are shown outside the editor
 		return &rowEditor{Row: i, Above: -1, Marks: []*forms.Input{typedRole, typedOffice}}
 	}
 
 	heading := v.report.Readings[i].Heading
-	// A wait that the import has inserted has a line, but no key. Until a heading is marked, no row has a key.
+	// The user may remove only rows that are not in the document. A row that the user added has Line 0. A waiting
+	// period that the importer inserted has a line number, but no Key (a hash of the row's original words). Test Key
+	// only below a row of column headings, because no row has a Key until such a row is recognised.
 	isInserted := row.Key == "" && heading >= 0
 	editor := &rowEditor{Row: i, Above: i, IsRemovable: row.Line == 0 || isInserted}
 
-	// A row may be shorter than its heading, and one that was just added has no cells. It gets an input for each column
-	// all the same, and at least one if there is no heading.
+	// Offer an input for every column, even if the row has fewer cells, as a newly added row does. Without a heading,
+	// offer at least one input.
 	for column := range max(len(row.Cells), len(v.meanings(heading)), 1) {
 		editor.Cells = append(editor.Cells, v.cell(rows, column, v.columnTitle(heading, column)))
 	}
 
-	// A wait needs no marks here, because its list is in its row of the table.
+	// A waiting period needs no inputs here, because the table already shows its drop-down list.
 	switch {
 	case row.Kind == annex.KindHeading:
-		editor.Above = i + 1 // its columns row must stay next to it
+		editor.Above = i + 1 // the row of column meanings must stay directly below the heading
 	case row.Kind == annex.KindTitle:
 		editor.Marks = []*forms.Input{v.officeList(rows, v.tr("Office that owns the procedure")), typedOffice}
 	case isStepKind(row.Kind):

@@ -15,18 +15,23 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// cellForm shows the fee and the time limits of a long-form procedure, for users who write no YAML.
+// cellForm is the editor's form for changing a procedure's fee and time limits without writing YAML. It is used for
+// files that list every state and transition, because those do not fit the editor's table of steps.
+//
+// Decision names the legal decision behind the version, and From is the date on which it takes effect. Timers and
+// States hold the time limits.
 type cellForm struct {
 	Title                        string
 	Version, Fee, Decision, From *cellInput
 	Timers, States               []*cellInput
 }
 
-// cellInput is one input of a cellForm. Its name is valuePrefix and its path, and its id is "c-" and its path.
+// cellInput is one input of a cellForm. It edits the value at Path in the procedure file. The HTML name is valuePrefix
+// + Path, and the HTML id is "c-" + Path.
 type cellInput struct {
 	source.Cell
 	Label     string
-	Condition string // when a time limit applies, in words; "" if it always does
+	Condition string // when a time limit applies, in words; "" if it always applies
 	IsInvalid bool
 
 	extensions []source.CellExtension
@@ -34,14 +39,18 @@ type cellInput struct {
 
 const valuePrefix = "key."
 
-// FitsDateInput reports whether a browser's date input can hold the value. The browser would discard any other text.
+// FitsDateInput reports whether the value is empty or a date such as "2026-03-09". Any other value needs a text input,
+// because a browser's date input would discard it.
 func (in *cellInput) FitsDateInput() bool {
 	day, isDate := calendar.ParseDate(in.Value)
 	return in.Value == "" || (isDate && day.String() == in.Value)
 }
 
-// addCellForm shows the file as a form, and links each fault that lies in an input to that input. The conditions of
-// time limits are worded as in versions, the compiled versions of the procedure that the caller has, which may be nil.
+// addCellForm sets page.Form to a form for editing a procedure's fee and time limits without writing YAML. It also
+// links each of page.Diagnostics to the input that it concerns, if any.
+//
+// Some time limits apply only under a condition. The form takes the wording of each condition from the given compiled
+// versions of the procedure, any of which may be nil.
 func addCellForm(req *ui.Request, page *editorPage, cells *source.Cells, versions ...*view.Procedure) {
 	conditions := conditionsInWords(req, versions)
 	limitInputs := func(limits []source.LimitCell) (inputs []*cellInput) {
@@ -68,7 +77,7 @@ func addCellForm(req *ui.Request, page *editorPage, cells *source.Cells, version
 	}
 	for i := range page.Diagnostics {
 		diag := &page.Diagnostics[i]
-		if diag.Code == "C35" { // its message has the names of states in the file, which the form does not show
+		if diag.Code == "C35" { // the linter's text for "the steps take too long" names states, which the form hides
 			diag.Message = req.Tr(
 				"The steps together may take longer than this time limit. The time limit still applies, so shorten a step if you can.")
 		}
@@ -76,7 +85,9 @@ func addCellForm(req *ui.Request, page *editorPage, cells *source.Cells, version
 	}
 }
 
-// conditionsInWords maps the source of each condition on a time limit to its description.
+// conditionsInWords describes the conditions on a procedure's time limits in the user's language. It returns a map from
+// each condition's source expression to its description. It searches all the given versions of the procedure, and skips
+// nil elements.
 func conditionsInWords(req *ui.Request, versions []*view.Procedure) map[string]string {
 	words := map[string]string{}
 	add := func(budget procedure.Budget) {
@@ -101,10 +112,13 @@ func conditionsInWords(req *ui.Request, versions []*view.Procedure) map[string]s
 	return words
 }
 
-// locate links a fault to the input that causes it, if there is one, and marks that input.
+// locate finds the form input that a linter diagnostic is about, if any, and sets diag.Cell and diag.Place to link to
+// that input. It marks the input as invalid unless diag is only a warning. It also rewords messages that would make no
+// sense without seeing the YAML.
 func (f *cellForm) locate(req *ui.Request, diag *diagnosticLine) {
 	for _, input := range slices.Concat([]*cellInput{f.Version, f.Fee, f.Decision, f.From}, f.Timers, f.States) {
-		// The linter reports a mismatch of units at the extension, but the user of the form has changed the limit.
+		// A time limit and its extension must have compatible units. The linter reports a mismatch at the extension,
+		// but the form lets the user change only the limit.
 		extension, hasOtherUnit := input.extensionInOtherUnit(diag.Path)
 		if hasOtherUnit {
 			diag.Message = req.Tr(
@@ -112,7 +126,7 @@ func (f *cellForm) locate(req *ui.Request, diag *diagnosticLine) {
 				extension.Text(), diag.Line)
 		}
 
-		// The linter's message about an empty time limit names the key in the file, which the form does not show.
+		// The linter's message for an empty time limit names a YAML key, which the form does not show.
 		if input.Value == "" && strings.Contains(input.Path, ".within") && input.contains(diag.Path) && !diag.Warning {
 			diag.Message = req.Tr("This time limit is empty. Write a number and a unit, such as «5 working days».")
 		}
@@ -126,16 +140,17 @@ func (f *cellForm) locate(req *ui.Request, diag *diagnosticLine) {
 	}
 }
 
-// contains reports whether a fault at path concerns the input. A fault about a whole list of limits, such as
-// "timers.legal.within", concerns each of them.
+// contains reports whether a diagnostic with the given YAML path is about this input. A diagnostic about a whole list
+// of time limits, such as "timers.legal.within", is about every input in that list.
 func (in *cellInput) contains(path string) bool {
 	isInside := strings.HasPrefix(path+".", in.Path+".")
 	isOfList := strings.HasSuffix(path, ".within") && strings.HasPrefix(in.Path, path+".")
 	return isInside || isOfList
 }
 
-// extensionInOtherUnit returns the amount of the extension at path, if that extends the input's time limit but cannot
-// be added to it, as 5 working days cannot be added to 10 days.
+// extensionInOtherUnit detects a clash of units between this input's time limit and an extension, which is extra time
+// that an officer may add. For example, 5 working days cannot be added to 10 calendar days. It checks the extension at
+// the given YAML path, and returns the extension's amount and true if the units clash.
 func (in *cellInput) extensionInOtherUnit(path string) (amount calendar.Limit, found bool) {
 	limit, err := calendar.ParseLimit(in.Value)
 	if err != nil {
@@ -149,7 +164,9 @@ func (in *cellInput) extensionInOtherUnit(path string) (amount calendar.Limit, f
 	return calendar.Limit{}, false
 }
 
-// applyCellForm writes the inputs of a submitted cellForm into the text of the form, and removes them.
+// applyCellForm updates a procedure's YAML with the fee and time limits that the user entered in a [cellForm]. The YAML
+// is in the submitted field "text". applyCellForm rewrites that field, and deletes the fields that it has merged. It
+// does nothing if no cellForm was submitted.
 func applyCellForm(req *ui.Request, form url.Values) error {
 	values := map[string]string{}
 	for name := range form {
@@ -157,12 +174,12 @@ func applyCellForm(req *ui.Request, form url.Values) error {
 			values[path] = form.Get(name)
 		}
 	}
-	if len(values) == 0 { // the page showed a table or the file
+	if len(values) == 0 { // the editor was showing the table or the YAML
 		return nil
 	}
 
 	text := []byte(form.Get("text"))
-	if source.ReadCells(text, req.Lang) == nil { // the editor sends no inputs with such a text, so the form was altered
+	if source.ReadCells(text, req.Lang) == nil { // such a file is never shown as a form, so the request was altered
 		return forms.Unreadable(nil)
 	}
 

@@ -10,23 +10,28 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// sheetPart is what the page of an import shows of a catalogue sheet.
+// sheetPart is the section of the import page that previews a catalogue sheet, which is a spreadsheet that lists
+// procedures without their steps.
 type sheetPart struct {
-	// LeftOut has one group of rows for each reason, the smallest first, because hundreds may lack the same cell.
+	// LeftOut lists the rows that could not be imported, grouped by reason. The smallest group comes first, because
+	// hundreds of rows may fail for one reason.
 	LeftOut [][]annex.LeftOut
-	// MoreLeftOut counts the rows that LeftOut omits.
+	// MoreLeftOut is the number of failed rows that did not fit into LeftOut.
 	MoreLeftOut int
 	Questions   forms.DiagnosticList[annex.Question]
-	// IsAccepted means that the user takes the procedures in doubt for new ones.
+	// IsAccepted reports whether the user has answered all the importer's Questions by pressing "They are all new".
+	// Until then, the procedures concerned are not published.
 	IsAccepted bool
 }
 
-// isSheet reports whether the file that was read is a catalogue sheet.
+// isSheet reports whether the imported file is a catalogue sheet, which lists procedures without their steps.
 func (p *annexPage) isSheet() bool { return p.Report != nil && p.Report.Worksheet == nil }
 
-// processSheet previews a catalogue sheet or, if the form confirms it, publishes all of its procedures or none.
+// processSheet fills in the import page's preview of a catalogue sheet (a spreadsheet that lists procedures). If the
+// user has pressed Publish, it also publishes the sheet's procedures atomically. It skips a procedure if it is
+// unchanged, or if the user has yet to answer the importer's question about it.
 func processSheet(req *ui.Request, page *annexPage) error {
-	// The rows are grouped before the list is cut, so that a frequent reason does not hide the rare ones.
+	// Group the rows before truncating the list, so that a frequent reason does not hide the rare ones.
 	leftOut := forms.NewDiagnosticList(slices.Concat(groupByReason(page.Report.LeftOut)...))
 	page.Sheet = &sheetPart{
 		LeftOut:     groupByReason(leftOut.Shown),
@@ -51,7 +56,7 @@ func processSheet(req *ui.Request, page *annexPage) error {
 	}
 	page.HasFiles = len(files) > 0
 
-	// A form that has waited for a sign-in must record nothing until the user sends it again.
+	// If the user had to sign in again (req.Withheld), publish nothing until they resubmit the form.
 	isConfirmed := req.R.PostForm.Has("publish") && req.Withheld == nil
 	if !isConfirmed || !page.HasFiles {
 		return nil
@@ -63,6 +68,7 @@ func processSheet(req *ui.Request, page *annexPage) error {
 	return nil
 }
 
+// groupByReason groups the rows that could not be imported by the reason for the failure, smallest group first.
 func groupByReason(rows []annex.LeftOut) (groups [][]annex.LeftOut) {
 	for _, row := range rows {
 		i := slices.IndexFunc(groups, func(group []annex.LeftOut) bool { return group[0].Why == row.Why })

@@ -18,20 +18,20 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// editorTable is the view of a short file for those who write no YAML. Its inputs are named
-// cellPrefix and their key in the file.
+// editorTable is the editor's table for changing a procedure without writing YAML. It is used for files in the short
+// form, which is a plain list of steps. The names of its inputs begin with cellPrefix.
 type editorTable struct {
 	*source.Table
 	Rows    []stepRow
-	Types   []view.Choice   // of a field
-	Waits   []view.Choice   // what a step can wait for
-	Sum     string          // of the steps; "" if they cannot be added up
-	Order   int             // of the sum against the total
-	Decides int             // the number of the deciding step; 0 unless there is exactly one
-	Invalid map[string]bool // the cells with an error, by id
+	Types   []view.Choice   // the choices for a field's type
+	Waits   []view.Choice   // the choices for what a step waits for
+	Sum     string          // the sum of the steps' time limits, or "" if they cannot be added up
+	Order   int             // negative, 0 or positive if Sum is below, equal to or above the procedure's time limit
+	Decides int             // the number of the step that decides the case; 0 unless there is exactly one
+	Invalid map[string]bool // the cells that have an error, by HTML id
 }
 
-// stepRow is a step and its number, which is 0 for one that is being added.
+// stepRow is a step in the editor's table. Number counts from 1, and is 0 for the empty row of a new step.
 type stepRow struct {
 	source.TableStep
 	Number int
@@ -39,7 +39,8 @@ type stepRow struct {
 
 const cellPrefix = "cell."
 
-// cellNames are the cells that a fault can lead to, by their path in the file.
+// cellNames maps top-level YAML keys to their labels in the editor's table, so that a diagnostic can name the cell that
+// it concerns.
 var cellNames = map[string]i18n.Text{
 	"title":     i18n.T("Title"),
 	"code":      i18n.T("National codes"),
@@ -63,7 +64,7 @@ var stepCellNames = map[string]i18n.Text{
 	"issues":    i18n.T("Issued document"),
 }
 
-// waitKinds are the values of waits_for that the table offers.
+// waitKinds lists the values of a step's "waits_for" key that the editor's table offers.
 var waitKinds = []procedure.Named{
 	{Name: "", Title: i18n.T("No wait")},
 	{Name: string(procedure.WaitsForApplicant), Title: i18n.T("Waits for the applicant")},
@@ -85,8 +86,9 @@ var fieldTypes = []struct {
 	{procedure.District, i18n.T("A district of the province")},
 }
 
-// addTable shows the file as a table, with an empty row where a step is being added and after the
-// documents and the fields. A fault that lies in a cell gets a link to it.
+// addTable sets page.Table, which shows a procedure file as an editable table of steps. It adds empty rows for entering
+// a new document, a new field and, if requested, a new step. It also links each of page.Diagnostics to the cell that it
+// concerns, if any.
 func addTable(req *ui.Request, page *editorPage, cells *source.Table) {
 	table := &editorTable{Table: cells, Invalid: map[string]bool{}}
 	for i, step := range cells.Steps {
@@ -96,14 +98,15 @@ func addTable(req *ui.Request, page *editorPage, cells *source.Table) {
 		}
 	}
 
-	// "add" is the button that inserts a step. A table without steps gets a row anyway, to type the first one into.
+	// The "add" button inserts a step. A table without steps always gets an empty row for the first step.
 	if after, err := strconv.Atoi(req.R.PostForm.Get("add")); err == nil {
 		table.insertEmptyStep(after)
 	} else if len(table.Rows) == 0 {
 		table.insertEmptyStep(0)
 	}
 	table.Documents = append(table.Documents, source.TableItem{})
-	// A new field starts out as personal, the safer default: its values stay out of the journal, and can be erased.
+	// Mark a new field as personal data by default. That is safer, because its values then stay out of the journal and
+	// can be erased.
 	table.Fields = append(table.Fields, source.TableItem{Type: string(procedure.String), IsPersonal: true})
 	for _, fieldType := range fieldTypes {
 		title := fieldType.title.In(req.Lang)
@@ -118,14 +121,13 @@ func addTable(req *ui.Request, page *editorPage, cells *source.Table) {
 		table.Order = order
 	}
 	if table.Order > 0 {
-		// The steps take longer than the total, and the headline says so. Warning C35, which compares the steps with
-		// a timer, would mostly repeat that with the names of states.
+		// The steps add up to more than the procedure's time limit, which the page's headline already says. Drop the
+		// linter's warning about the same problem, C35.
 		before := len(page.Diagnostics)
 		page.Diagnostics = slices.DeleteFunc(page.Diagnostics, func(f diagnosticLine) bool { return f.Code == "C35" })
 		page.Warnings -= before - len(page.Diagnostics)
 	}
 
-	// The linter tells the author to write the key "decides", which the user of a table does not see.
 	if table.Decides == 0 {
 		askForDecidingStep(req, page)
 	}
@@ -137,19 +139,20 @@ func addTable(req *ui.Request, page *editorPage, cells *source.Table) {
 	page.Table = table
 }
 
-// insertEmptyStep adds an empty row after the step with a given number or, if there is no such step, at the end but
-// before a final hand-over.
+// insertEmptyStep inserts an empty row after the step with the given number, counted from 1. If there is no such step,
+// the row goes at the end, but before a final "collect" step, in which the applicant gets the result.
 func (t *editorTable) insertEmptyStep(after int) {
 	if after <= 0 || after > len(t.Rows) {
 		after = len(t.Rows)
-		if after > 0 && t.Rows[after-1].Name == "collect" { // the hand-over stays last
+		if after > 0 && t.Rows[after-1].Name == "collect" {
 			after--
 		}
 	}
 	t.Rows = slices.Insert(t.Rows, after, stepRow{})
 }
 
-// askForDecidingStep rewords the faults that tell the author of a file to write the key decides.
+// askForDecidingStep rewords the diagnostics in p that ask the author to mark the step that decides the case. The
+// linter's wording refers to the YAML key "decides", which the user of the editor's table never sees.
 func askForDecidingStep(req *ui.Request, p *editorPage) {
 	for i := range p.Diagnostics {
 		if f := &p.Diagnostics[i]; f.Cause == source.CauseDecidingStep {
@@ -159,10 +162,11 @@ func askForDecidingStep(req *ui.Request, p *editorPage) {
 	}
 }
 
-// locate returns the id and the name of the cell that a path of the file lies in, or "" for both.
+// locate returns the HTML id and the label of the table cell that edits a YAML path, so that a diagnostic can link to
+// the cell. For example, "fee" gives "c-fee" and "Fee". Both results are "" if no cell matches.
 func (t *editorTable) locate(path string, lang i18n.Lang) (cell, place string) {
-	// The path of a step's cell is steps.NAME.COLUMN. Pad a shorter path, so that it has enough keys.
-	// The times of a class are at within_in.CLASS and steps.NAME.within_in.CLASS.
+	// A step's cell has the path steps.NAME.COLUMN. The time limits for a class of districts are at within_in.CLASS and
+	// steps.NAME.within_in.CLASS. Pad the keys so that indexing a shorter path is safe.
 	keys := append(strings.Split(path, "."), "", "", "")
 	step := slices.IndexFunc(t.Steps, func(s source.TableStep) bool { return keys[0] == "steps" && s.Name == keys[1] })
 
@@ -175,7 +179,7 @@ func (t *editorTable) locate(path string, lang i18n.Lang) (cell, place string) {
 		}
 	}
 
-	// cellNames has "steps" too, for the steps as a whole. A path within a step of the table must not match that.
+	// Check step < 0, because otherwise a path inside a step would match the "steps" key of cellNames.
 	if name, isCell := cellNames[keys[0]]; isCell && step < 0 {
 		return "c-" + keys[0], name.In(lang)
 	}
@@ -185,31 +189,35 @@ func (t *editorTable) locate(path string, lang i18n.Lang) (cell, place string) {
 	return "", ""
 }
 
-// IsOwnType reports whether a field has a type that only the file can choose.
+// IsOwnType reports whether field x has a type that the table's drop-down list does not offer. The list then gets an
+// extra option that keeps the type from the YAML.
 func (t *editorTable) IsOwnType(x source.TableItem) bool {
 	return !forms.HasChoice(t.Types, x.Type)
 }
 
-// IsOwnWait reports whether a step waits for something that only the file can choose.
+// IsOwnWait reports whether a step has a "waits_for" value that the table's drop-down list does not offer. The list
+// then gets an extra option that keeps the value from the YAML.
 func (t *editorTable) IsOwnWait(row stepRow) bool { return !forms.HasChoice(t.Waits, row.WaitsFor) }
 
-// IssuesUnknown reports whether a step issues a document that the file does not declare.
+// IssuesUnknown reports whether a step issues a document that is not in the table's list of documents.
 func (t *editorTable) IssuesUnknown(row stepRow) bool {
 	isIssued := func(document source.TableItem) bool { return document.Name == row.Issues }
 	return row.Issues != "" && !slices.ContainsFunc(t.Documents, isIssued)
 }
 
-// ColumnsAfterNumber returns the number of columns of the steps, without that of their numbers: the office, who acts,
-// the time, one for each class, the decision and the buttons.
+// ColumnsAfterNumber returns how many columns follow the step number in the table of steps. Five are fixed: office,
+// role, time limit, deciding step and buttons. Each class of districts adds a column for its own time limits.
 func (t *editorTable) ColumnsAfterNumber() int { return 5 + len(t.Classes) }
 
-// applyCells writes the cells of a submitted table into the text of its form, and removes them.
+// applyCells merges the user's edits in the table of steps (see [editorTable]) into the procedure's YAML, which is in
+// the "text" field of the submitted form. It then deletes the merged inputs from the form. It does nothing if the form
+// has no table.
 func applyCells(req *ui.Request, form url.Values) error {
-	if !form.Has(cellPrefix + "title") { // the form shows the file, not the table
+	if !form.Has(cellPrefix + "title") { // the editor was not showing the table
 		return nil
 	}
 	table := source.ReadTable([]byte(form.Get("text")), req.Lang)
-	if table == nil { // the editor sends cells only with a text that fits a table, so the form was altered
+	if table == nil { // such a file is never shown as a table, so the request was altered
 		return forms.Unreadable(nil)
 	}
 
@@ -229,9 +237,9 @@ func applyCells(req *ui.Request, form url.Values) error {
 	table.Classes = cells.classes()
 	table.Steps = cells.steps(table.Classes)
 
-	// A procedure that is still called placeholderName is named after its title, as soon as it has one of its own. It
-	// keeps the placeholder if the title yields no name, as when it has no word in Latin letters. The plain skeleton
-	// does not fit a table, so its placeholder needs no such rule.
+	// Once a new procedure has a real title, derive its name from the title. Keep the placeholder if the title gives no
+	// name, as when it has no Latin letters. There is no need to test for plainPlaceholderName, because the template
+	// with that name is never shown as a table.
 	if table.Name == placeholderName && !isPlaceholderTitle(table.Title) {
 		table.Name = cmp.Or(annex.NameOf(table.Title), table.Name)
 	}
@@ -241,11 +249,11 @@ func applyCells(req *ui.Request, form url.Values) error {
 	return nil
 }
 
-// postedCells is the form of a submitted table. The inputs of a column share one name, so the index of a value
-// is its row.
+// postedCells holds the submitted inputs of the editor's table. All inputs in a column have the same name, so the index
+// of a value is its row.
 type postedCells url.Values
 
-// text returns the content of a cell, or "" if the form lacks it.
+// text returns the submitted value in the given row of the column named key, or "" if there is none.
 func (c postedCells) text(key string, row int) string {
 	if column := c[cellPrefix+key]; row < len(column) {
 		return column[row]
@@ -253,12 +261,14 @@ func (c postedCells) text(key string, row int) string {
 	return ""
 }
 
-// isTicked reports whether a row's box is ticked. A browser sends only ticked boxes, so their values name their rows.
+// isTicked reports whether the check box in the given row of the column named key is ticked. Browsers submit only
+// ticked boxes, so each box has its row index as its value.
 func (c postedCells) isTicked(key string, row int) bool {
 	return slices.Contains(c[cellPrefix+key], strconv.Itoa(row))
 }
 
-// items returns the rows of the documents or of the fields.
+// items returns the documents or the data fields that the user submitted in the editor's table. The key is "documents"
+// or "data".
 func (c postedCells) items(key string) (items []source.TableItem) {
 	for i, name := range ui.FirstN(c[cellPrefix+key], forms.MaxParts) {
 		items = append(items, source.TableItem{
@@ -272,10 +282,12 @@ func (c postedCells) items(key string) (items []source.TableItem) {
 	return items
 }
 
-// maxClassColumns bounds the classes that a submitted table is read with, since each has a cell in every step.
+// maxClassColumns limits how many classes of districts are read from a submitted table, because each class adds a cell
+// to every step.
 const maxClassColumns = 64
 
-// classes returns the rows of the classes.
+// classes returns the classes of districts that the user submitted in the editor's table. A class, such as remote
+// districts, has its own time limits.
 func (c postedCells) classes() (classes []source.TableClass) {
 	for i, name := range ui.FirstN(c[cellPrefix+"classes"], maxClassColumns) {
 		classes = append(classes, source.TableClass{
@@ -287,9 +299,11 @@ func (c postedCells) classes() (classes []source.TableClass) {
 	return classes
 }
 
-// steps returns the rows of the steps, after removing one or moving one up if the user has pressed that button.
+// steps returns the procedure steps that the user submitted in the editor's table, with a time limit for each of the
+// given classes of districts. If the user pressed a step's "remove" or "up" button, the result includes that change.
 func (c postedCells) steps(classes []source.TableClass) (steps []source.TableStep) {
-	// The bound limits the work that a forged form can cause. It is far above the steps that a procedure may have.
+	// Limit the work that a forged form can cause. The limit is far above the number of steps that a procedure may
+	// have.
 	for i, name := range ui.FirstN(c[cellPrefix+"steps"], forms.MaxParts/4) {
 		withinIn := map[string]string{}
 		for _, class := range classes {
@@ -309,8 +323,7 @@ func (c postedCells) steps(classes []source.TableClass) (steps []source.TableSte
 		})
 	}
 
-	// pressedRow is -1 unless that button was pressed. The first row cannot move up, and a row beyond the last, which
-	// an altered form may name, is ignored.
+	// Check the bounds, because an altered form can name any row.
 	if i := c.pressedRow("remove"); i >= 0 && i < len(steps) {
 		steps = slices.Delete(steps, i, i+1)
 	}
@@ -320,7 +333,8 @@ func (c postedCells) steps(classes []source.TableClass) (steps []source.TableSte
 	return steps
 }
 
-// pressedRow returns the row in which a button was pressed, or -1.
+// pressedRow returns the index of the table row in which the user pressed a button, or -1 if that button was not
+// pressed. The argument is the button's name, such as "remove".
 func (c postedCells) pressedRow(button string) int {
 	row, err := strconv.Atoi(c.text(button, 0))
 	if err != nil {

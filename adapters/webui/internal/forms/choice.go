@@ -16,12 +16,12 @@ func SortedChoices(list []view.Choice) []view.Choice {
 	return list
 }
 
-// HasChoice reports whether one of the choices has a value.
+// HasChoice reports whether any of the choices has the given value.
 func HasChoice(choices []view.Choice, value string) bool {
 	return slices.ContainsFunc(choices, func(c view.Choice) bool { return c.Value == value })
 }
 
-// ChoicesOf returns the choices of an option's field, or nil if its form has no field with that key.
+// ChoicesOf returns the allowed values for the field named key in option.Form, or nil if there is no such field.
 func ChoicesOf(option *view.Option, key string) []view.Choice {
 	return ui.Deref(option.Form.Field(key)).Choices
 }

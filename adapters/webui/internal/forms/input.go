@@ -12,15 +12,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Inputs builds a form and reads its answers in one pass. An input that the user left as it was
-// shown has the value of today, so it overwrites nothing that somebody else changed meanwhile.
+// Inputs builds an HTML form and reads the submitted values in the same pass, so one piece of code handles both GET and
+// POST.
+//
+// The form also submits the values that it first showed. An input that the user did not change takes the current stored
+// value, so it does not overwrite somebody else's concurrent change.
 type Inputs struct {
 	Language i18n.Lang
-	Posted   url.Values // nil if the form is only shown
+	Posted   url.Values // the submitted values, or nil if the form is only being shown
 	All      []*Input
 }
 
-// NewInputs begins a form, with the answers of the request if that is a POST.
+// NewInputs returns a form with no inputs yet. If the request is a POST, it parses the submitted values into Posted.
 func NewInputs(req *ui.Request) (Inputs, error) {
 	if req.R.Method != http.MethodPost {
 		return Inputs{Language: req.Lang}, nil
@@ -29,7 +32,7 @@ func NewInputs(req *ui.Request) (Inputs, error) {
 	return Inputs{Language: req.Lang, Posted: req.R.PostForm}, err
 }
 
-// Check returns an ErrInvalid if any answer has a problem.
+// Check returns an [errs.ErrInvalid] error if any input has a Problem. Call it after reading all the inputs.
 func (f *Inputs) Check() error {
 	if slices.ContainsFunc(f.All, func(in *Input) bool { return in.Problem != "" }) {
 		return ui.BadRequest(nil, "nothing is recorded yet: complete the marked fields")
@@ -37,17 +40,18 @@ func (f *Inputs) Check() error {
 	return nil
 }
 
-// Input is one question of a form.
+// Input is one control in a form that [Inputs] builds.
 type Input struct {
 	Name, Label, Hint string
-	// Kind is "select", "ticks", "districts", "long" or the type of an HTML input.
+	// Kind selects the control: "select", "ticks" (check boxes), "districts" (a picker for several districts), "long"
+	// (a text area) or an HTML input type such as "date".
 	Kind    string
 	Choices []view.Choice
-	// Folded are more choices of check boxes, which are rarely ticked.
+	// Folded holds rarely used check boxes, which are shown in a collapsed section.
 	Folded []view.Choice
-	// Notes are shown below choices, by their value.
+	// Notes maps the value of a choice to a text that is shown below that choice.
 	Notes map[string]string
-	// Values are the answer, and Was is what holds without one.
+	// Values holds the input's values after the user's changes. Was is the stored value before those changes.
 	Values     []string
 	Was        string
 	IsRequired bool
@@ -56,7 +60,8 @@ type Input struct {
 	Form *Inputs
 }
 
-// WasPrefix begins the name of the hidden input with the value that was shown.
+// WasPrefix + name is the name of the hidden input that holds the value first shown in a control. Comparing the two
+// submitted values reveals whether the user changed the control.
 const WasPrefix = "was."
 
 // Add appends an input to the form, and returns it.
@@ -66,7 +71,8 @@ func (f *Inputs) Add(in *Input) *Input {
 	return in
 }
 
-// Ask adds an input for one value, which is now current.
+// Ask adds an input for a single value, and returns the input. The kind is an [Input.Kind], such as "text". Pass the
+// value that is stored now as current. The input keeps that value unless the user has submitted a change.
 func (f *Inputs) Ask(name, kind, label, current string) *Input {
 	read := func(name string) string { return strings.TrimSpace(i18n.Normalise(f.Posted.Get(name))) }
 	value := read(name)
@@ -76,8 +82,11 @@ func (f *Inputs) Ask(name, kind, label, current string) *Input {
 	return f.Add(&Input{Name: name, Kind: kind, Label: label, Values: []string{value}, Was: current})
 }
 
-// AskLines adds an input for a list with one item on each line. It applies only the lines that the user has added or
-// removed, because somebody else may have changed the others meanwhile.
+// AskLines adds a text area for a list with one item on each line, and returns the input. The current parameter is the
+// list as it is stored now.
+//
+// The input's value merges the user's edits with concurrent changes. For example, if the user added line A while
+// somebody else removed line B, the value has A but not B.
 func (f *Inputs) AskLines(name, label, current string) *Input {
 	split := func(text string) []string {
 		return strings.FieldsFunc(i18n.Normalise(text), func(r rune) bool { return r == '\n' })
@@ -97,7 +106,10 @@ func (f *Inputs) AskLines(name, label, current string) *Input {
 	return in
 }
 
-// Choose adds a list from which one is chosen. none is the title of the empty choice.
+// Choose adds a drop-down list, and returns the input. A submitted value that is not in the list is marked as an error.
+//
+// Pass the value that is stored now as current. The list begins with a choice that means "no value", and the argument
+// named none is its title.
 func (f *Inputs) Choose(name, label, current, none string, choices []view.Choice) *Input {
 	in := f.Ask(name, "select", label, current)
 	in.Choices = append([]view.Choice{{Title: none}}, choices...)
@@ -108,13 +120,14 @@ func (f *Inputs) Choose(name, label, current, none string, choices []view.Choice
 	return in
 }
 
-// Tick adds check boxes, of which current are ticked.
+// Tick adds a group of check boxes, and returns the input. Pass the values that are stored now as current; they must
+// not contain spaces. The input's Values is that list with the user's changes applied.
 func (f *Inputs) Tick(name, label string, current []string, choices []view.Choice) *Input {
 	in := f.Add(&Input{Name: name, Kind: "ticks", Label: label, Choices: choices, Was: strings.Join(current, " ")})
 	shown := strings.Fields(f.Posted.Get(WasPrefix + name))
 	ticked := f.Posted[name]
 
-	// Apply only the boxes that the user has changed. Somebody else may have changed the others meanwhile.
+	// Apply only the boxes that the user changed, because somebody else may have changed the others meanwhile.
 	isUnticked := func(value string) bool { return slices.Contains(shown, value) && !slices.Contains(ticked, value) }
 	in.Values = slices.DeleteFunc(slices.Clone(current), isUnticked)
 	for _, value := range ticked {
@@ -125,7 +138,8 @@ func (f *Inputs) Tick(name, label string, current []string, choices []view.Choic
 	return in
 }
 
-// Confirm adds one check box, and reports whether it is ticked.
+// Confirm adds a single check box and reports whether it is ticked. The current parameter is the stored setting, which
+// Confirm returns unless the user has changed the box.
 func (f *Inputs) Confirm(name, label string, current bool) bool {
 	var ticked []string
 	if current {
@@ -134,25 +148,27 @@ func (f *Inputs) Confirm(name, label string, current bool) bool {
 	return f.Tick(name, "", ticked, []view.Choice{{Value: "yes", Title: label}}).Has("yes")
 }
 
-// Value returns the answer of an input for one value.
+// Value returns the value of a single-valued input, or "".
 func (in *Input) Value() string { return strings.Join(in.Values, "") }
 
-// Has reports whether a choice is among the answers.
+// Has reports whether value is one of the input's selected values.
 func (in *Input) Has(value string) bool { return slices.Contains(in.Values, value) }
 
-// Offers reports whether a value is among the input's Choices.
+// Offers reports whether value is one of the input's Choices.
 func (in *Input) Offers(value string) bool {
 	return HasChoice(in.Choices, value)
 }
 
-// Refuse notes the first problem with a posted answer.
+// Refuse marks the input as invalid, with a message for the user. It does nothing if the input already has a Problem,
+// or if the form has not been submitted.
 func (in *Input) Refuse(msg i18n.Msg, args ...any) {
 	if in.Form.Posted != nil && in.Problem == "" {
 		in.Problem = ui.Tr(in.Form.Language, msg, args...)
 	}
 }
 
-// Fold moves the choices that are neither usual nor ticked to Folded.
+// Fold moves rarely used check boxes from Choices to Folded, so that the page collapses them. A choice stays in Choices
+// if it is ticked or isUsual returns true.
 func (in *Input) Fold(isUsual func(value string) bool) {
 	in.Choices = slices.DeleteFunc(in.Choices, func(c view.Choice) bool {
 		isRare := !isUsual(c.Value) && !in.Has(c.Value)
@@ -169,7 +185,8 @@ func (in *Input) WithHint(text string) *Input {
 	return in
 }
 
-// Required marks an input as required, and refuses an empty answer.
+// Required marks the input as required, and returns it. If the form was submitted with an empty value, Required also
+// records an error.
 func (in *Input) Required() *Input {
 	in.IsRequired = true
 	if in.Value() != "" {
@@ -184,7 +201,8 @@ func (in *Input) Required() *Input {
 	return in
 }
 
-// Date returns the answer as a date, or 0.
+// Date parses the input's value as a date, such as "28/12/2026" or "2026-12-28". It returns 0 if the value is empty or
+// invalid, and marks an invalid value as an error.
 func (in *Input) Date() calendar.Date {
 	d, ok := calendar.ParseTypedDate(in.Value())
 	if !ok && in.Value() != "" {
@@ -196,7 +214,9 @@ func (in *Input) Date() calendar.Date {
 	return d
 }
 
-// Hours returns the answer as the hours of a day, in order. It returns nil if the answer is empty or faulty.
+// Hours parses the input's value as one day's office hours, such as "08:00-12:00, 13:00-17:00". The ranges must be in
+// order and must not overlap. Hours returns nil if the value is empty or invalid, and marks an invalid value as an
+// error.
 func (in *Input) Hours() []calendar.Session {
 	if in.Value() == "" {
 		return nil
@@ -216,7 +236,11 @@ func (in *Input) Hours() []calendar.Session {
 	return hours
 }
 
-// Title returns the answer as a title. If it says what old does, it keeps the other language.
+// Title parses the input's value as a title in one language or in two, as in "Một cửa | Desk". It marks an invalid
+// value as an error.
+//
+// The argument is the stored title, which the form shows in only one language. If the user did not change that text,
+// Title returns the stored title, so that its translation is not lost.
 func (in *Input) Title(old i18n.Text) i18n.Text {
 	if in.Value() == old.In(in.Form.Language) {
 		return old
@@ -229,7 +253,7 @@ func (in *Input) Title(old i18n.Text) i18n.Text {
 	return t
 }
 
-// DateValue returns a date as an input holds it, or "" for 0.
+// DateValue formats d for an HTML date input, such as "2026-12-28". It returns "" if d is 0.
 func DateValue(d calendar.Date) string {
 	if d == 0 {
 		return ""
@@ -237,5 +261,5 @@ func DateValue(d calendar.Date) string {
 	return d.String()
 }
 
-// Rows returns the height of a text area, in lines.
+// Rows returns the height of the input's text area: three more lines than its value has, up to 24.
 func (in *Input) Rows() int { return min(strings.Count(in.Value(), "\n")+4, 24) }

@@ -15,8 +15,11 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Limits on a posted form. Only its text is held in memory. The form may be far larger than one
-// file, so that it can be read to its end and shown again without the file that is too large.
+// Size limits for a submitted form. MaxTextBytes limits the text fields, which are held in memory, and MaxParts limits
+// the parts of a multipart form.
+//
+// The limit for the whole form is far above MaxFileBytes. A form with an oversized file can therefore still be read to
+// the end, and shown again without that file.
 const (
 	MaxTextBytes = 1 << 20
 	MaxParts     = 2000
@@ -24,16 +27,18 @@ const (
 	maxFormBytes = 1 << 30
 )
 
-// Parse parses a posted form, unless that is done. It stores the files of documents as they
-// arrive and puts their ids into the form, after those of an earlier attempt, so they stay attached
-// however often the form is shown again. A file that cannot be stored withholds the form.
+// Parse parses a submitted form into req.R.PostForm. It does nothing if the form is already parsed.
+//
+// Parse stores uploaded documents as they arrive, and adds their attachment IDs to the form. The files thus stay
+// attached if the form has to be shown again. If a file cannot be stored, Parse sets req.Withheld instead of returning
+// an error, so that the handler shows the form again.
 func Parse(req *ui.Request) error {
 	r := req.R
 	if r.PostForm != nil { // the body can be read only once
 		return nil
 	}
 
-	// Only a multipart form can have files, so any other gets the far smaller limit of text.
+	// Only a multipart form can contain files, so apply the much smaller text limit to any other form.
 	if !strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/") {
 		r.Body = http.MaxBytesReader(req.W, r.Body, MaxTextBytes)
 		if err := r.ParseForm(); err != nil {
@@ -52,10 +57,11 @@ func Parse(req *ui.Request) error {
 	return err
 }
 
-// maxUploadBytes limits a form with an annex.
+// maxUploadBytes is the size limit for a form that uploads a file to import.
 const maxUploadBytes = annex.MaxFile + MaxTextBytes
 
-// ParseUpload is Parse for such a form. Its files stay in memory.
+// ParseUpload parses a form that uploads a file to import, such as a table of procedures or staff. Unlike [Parse], it
+// keeps the file in memory and does not store it as an attachment.
 func ParseUpload(req *ui.Request) error {
 	req.R.Body = http.MaxBytesReader(req.W, req.R.Body, maxUploadBytes)
 	if err := parseAnyForm(req.R); err != nil {
@@ -75,20 +81,22 @@ func parseAnyForm(r *http.Request) error {
 	return nil
 }
 
-// Unreadable returns the error for a form that cannot be parsed.
+// Unreadable returns the error to show for a submitted form that is malformed or too large. The cause may be nil.
 func Unreadable(cause error) error {
 	return ui.BadRequest(cause, "the submitted form is unreadable or too large")
 }
 
-// readParts returns the fields of a multipart form, with the ids of its files.
+// readParts reads a multipart form and returns its text fields, within the limits MaxParts and MaxTextBytes. It stores
+// each uploaded document as an attachment. The attachment's ID is returned as a further field, named keptPrefix + the
+// document's name.
 func readParts(req *ui.Request, parts *multipart.Reader) (url.Values, error) {
 	form := url.Values{}
 	files := url.Values{}
-	room := MaxTextBytes // names and values stay in memory, so both count
+	room := MaxTextBytes // the bytes left for names and values, which both stay in memory
 	for range MaxParts {
 		part, err := parts.NextPart()
 		if err == io.EOF { //nolint:errorlint // a wrapped EOF is a form that was cut off
-			// The new files follow those that an earlier attempt has stored.
+			// Put the new files after any that an earlier submission uploaded.
 			for name, ids := range files {
 				form[name] = append(form[name], ids...)
 			}
@@ -104,7 +112,7 @@ func readParts(req *ui.Request, parts *multipart.Reader) (url.Values, error) {
 			return nil, Unreadable(nil)
 		}
 
-		// A file input in which nothing was chosen has no file name, and is read below as an empty value.
+		// A file input with no file chosen has no file name, and is read below as an empty value.
 		if document, isDocument := strings.CutPrefix(name, DocumentPrefix); isDocument && part.FileName() != "" {
 			if id := storeFile(req, part); id != "" {
 				files.Add(keptPrefix+document, id)
@@ -112,7 +120,7 @@ func readParts(req *ui.Request, parts *multipart.Reader) (url.Values, error) {
 			continue
 		}
 
-		value, err := io.ReadAll(io.LimitReader(part, int64(room)+1)) // one byte more shows an excess
+		value, err := io.ReadAll(io.LimitReader(part, int64(room)+1)) // one extra byte reveals an oversized value
 		if err != nil {
 			return nil, Unreadable(err)
 		}
@@ -125,8 +133,8 @@ func readParts(req *ui.Request, parts *multipart.Reader) (url.Values, error) {
 	return nil, Unreadable(nil) // too many parts
 }
 
-// storeFile stores an uploaded file and returns its id. If it cannot, it withholds the form and
-// returns "".
+// storeFile stores an uploaded file as an attachment and returns its ID. On failure it returns "" and sets req.Withheld
+// to the reason, so that the form is shown again instead of being executed.
 func storeFile(req *ui.Request, part *multipart.Part) string {
 	name := part.FileName()
 	attachment, err := req.Client.Upload(req.Ctx(), http.MaxBytesReader(nil, part, MaxFileBytes))
@@ -137,7 +145,8 @@ func storeFile(req *ui.Request, part *multipart.Part) string {
 	return attachment.Named(name).ID
 }
 
-// uploadRefusal returns the error that tells the user why a file was not stored. An unexpected cause is only logged.
+// uploadRefusal converts a failure to store the named uploaded file into an error for the user. An unexpected error is
+// logged and replaced with a generic message.
 func uploadRefusal(req *ui.Request, name string, err error) error {
 	switch {
 	case errors.As(err, new(*http.MaxBytesError)):
@@ -156,24 +165,26 @@ func uploadRefusal(req *ui.Request, name string, err error) error {
 	}
 }
 
-// IsRefusal reports whether an error refuses a form that can be shown again with its input.
+// IsRefusal reports whether err is an expected rejection of a submitted form, such as a refused command or invalid
+// input. A handler should then show the form again with the user's input, instead of an error page.
 func IsRefusal(err error) bool {
 	_, isRefusedCommand := errors.AsType[*errs.RefusedError](err)
 	isBadInput := errors.Is(err, errs.ErrInvalid) || errors.Is(err, errs.ErrConflict)
 	return isRefusedCommand || isBadInput || errors.Is(err, errs.ErrQuota) || web.IsClockUntrusted(err)
 }
 
-// MaxListedDiagnostics is how many errors or questions a page lists about an uploaded or pasted table. The others come into
-// view as those are dealt with.
+// MaxListedDiagnostics is the maximum number of errors or questions that a page lists about an imported table. The user
+// sees the rest after resolving the first ones.
 const MaxListedDiagnostics = 100
 
-// DiagnosticList is the start of a list of errors or questions, with the number of those that are not shown.
+// DiagnosticList is a list of errors or questions that is truncated for display. More is the number of items that were
+// left out.
 type DiagnosticList[T any] struct {
 	Shown []T
 	More  int
 }
 
-// NewDiagnosticList keeps the first [MaxListedDiagnostics] errors, and counts the rest.
+// NewDiagnosticList keeps the first [MaxListedDiagnostics] items, and counts the rest.
 func NewDiagnosticList[T any](all []T) DiagnosticList[T] {
 	shown := ui.FirstN(all, MaxListedDiagnostics)
 	return DiagnosticList[T]{Shown: shown, More: len(all) - len(shown)}

@@ -9,12 +9,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// RequestLink opens the form that extends or recalls one request.
+// RequestLink is a link to the form for extending or recalling a request (a child case that asks another office for
+// work).
 type RequestLink struct{ Title, URL string }
 
-// RequestLinks returns the links to what the user can do to a child of a case.
+// RequestLinks returns the links "Give more time" and "Recall" for a request, which is a child case that was sent to
+// another office. Each link is included only if the user may take the action.
 func RequestLinks(req *ui.Request, c *view.CaseDetail, child *view.Child) (links []RequestLink) {
-	if child.Replaced { // the forms take a name, which stands for the current request
+	if child.Replaced { // it no longer counts, and a link would act on any newer request of the same name
 		return nil
 	}
 
@@ -29,7 +31,9 @@ func RequestLinks(req *ui.Request, c *view.CaseDetail, child *view.Child) (links
 	return links
 }
 
-// offersRequest reports whether an option, which may be nil, is possible and has a request among its choices.
+// offersRequest reports whether the user can apply a command, such as "Recall", to the request with the given name. A
+// request is a child case that was sent to another office. The option describes the command; if it is nil, the result
+// is false.
 func offersRequest(option *view.Option, name string) bool {
 	if option == nil || !option.Possible {
 		return false
@@ -37,20 +41,22 @@ func offersRequest(option *view.Option, name string) bool {
 	return HasChoice(ChoicesOf(option, engine.KeyRequest), name)
 }
 
-// completeRequestForm adapts the form that asks for, extends or recalls a request.
+// completeRequestForm adds defaults and instructions to the form for sending, extending or recalling a request to
+// another office. It also hides the "Save draft" button.
 func completeRequestForm(req *ui.Request, form *TransitionForm) {
-	// A link fills the form in for its own request, and a saved draft would take the place of that.
+	// Disable drafts, because a draft would override the request that the user's link selected.
 	form.HasNoDraft = true
 
-	// Advice is an opinion that the procedure does not declare. The officer sets its date, whereas a declared request
-	// has its limit from the procedure. So the form that asks has a date only if the procedure allows advice.
+	// Some procedures let an officer ask an office for an extra opinion (advice) that the procedure does not declare.
+	// The officer sets a due date only for such a request. So the form has a field for a due date only if the procedure
+	// allows advice.
 	isDue := func(field Field) bool { return field.Name == ValuePrefix+engine.KeyDue }
 	offersAdvice := form.Event == engine.AskRequest && slices.ContainsFunc(form.Fields, isDue)
 
 	for i := range form.Fields {
 		field := &form.Fields[i]
 		choosesRequest := field.Name == ValuePrefix+engine.KeyRequest
-		if choosesRequest && len(field.Choices) == 1 { // there is nothing to choose, so save the user a click
+		if choosesRequest && len(field.Choices) == 1 { // preselect the only choice
 			field.Given = []string{field.Choices[0].Value}
 		}
 

@@ -9,16 +9,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// RulingLine is a ruling that has not been revoked.
+// RulingLine describes a ruling on a case's page. A ruling is a unit head's decision to excuse a delay or to charge it
+// to a unit.
 type RulingLine struct {
 	Seq              int64
 	Action, By, When string
-	Reason           string // "" if the user may not read it
-	IsErased         bool   // the reason was erased, and the ruling stands without it
-	RevokeURL        string // "" unless the user may revoke it
+	Reason           string // "" if the user may not read the reason
+	IsErased         bool   // whether the reason was erased; the ruling still applies
+	RevokeURL        string // "" unless the user may revoke the ruling
 }
 
-// RulingLines returns the rulings that stand in a case, in the order in which they apply.
+// RulingLines lists the rulings in case c that have not been revoked, in the order in which they apply. A ruling is a
+// unit head's decision to excuse a delay or to charge it to a unit. The caller sets RevokeURL.
 func RulingLines(req *ui.Request, c *view.CaseDetail) (lines []RulingLine) {
 	for _, seq := range c.Breakdown.Rulings {
 		entry := &c.History[seq-1]
@@ -34,17 +36,21 @@ func RulingLines(req *ui.Request, c *view.CaseDetail) (lines []RulingLine) {
 	return lines
 }
 
-// RulingURL returns the address of a case's page with the form of a ruling open, and some of its fields filled in.
+// RulingURL returns the URL of a case's page with the form for a ruling (a head's decision about a delay) open. The
+// given values prefill the form.
 func RulingURL(number string, given url.Values) string {
 	return ui.CaseURL(number) + "?do=" + engine.Rule + "&" + given.Encode() + "#do"
 }
 
-// IsRuling reports whether an option is the built-in event of a ruling, and not a move with that name.
+// IsRuling reports whether option is the built-in command for a ruling (a head's decision about a delay). It is false
+// for a procedure's own transition with the same name.
 func IsRuling(option *view.Option) bool { return option.Event == engine.Rule && option.Builtin }
 
-// completeRulingForm adds the defaults to the choices of a ruling's form, and the advice on its reason.
+// completeRulingForm adjusts the form for a ruling, in which a unit head excuses a delay or charges it to a unit.
+// Naming an officer or a unit is optional, so both fields get a choice that means "none". It also adds a privacy note
+// to the reason, and hides the "Save draft" button.
 func completeRulingForm(req *ui.Request, form *TransitionForm) {
-	// Each link fills the form in for its own row, and a saved draft would take the place of that.
+	// Disable drafts, because a draft would override the values that the user's link filled in.
 	form.HasNoDraft = true
 
 	for i := range form.Fields {

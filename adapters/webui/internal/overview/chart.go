@@ -6,7 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// districtCharts returns the charts of one district.
+// districtCharts returns the weekly bar charts for the overview of one district: cases received, cases late, cases
+// overdue, and overrun (time that steps took beyond their time budgets).
 func (b *overviewBuilder) districtCharts() []weekChart {
 	overdue := b.chart(b.Tr("Overdue, out of all pending cases"), "danger", func(w report.WeekCount) ui.Figure {
 		return b.workloadAfter(w).Overdue
@@ -24,7 +25,8 @@ func (b *overviewBuilder) districtCharts() []weekChart {
 	return []weekChart{b.receivedChart(), b.lateChart(), overdue, overrun}
 }
 
-// provinceCharts returns the charts of several districts, whose weeks have neither workloads nor excess.
+// provinceCharts returns the weekly bar charts for the overview of several districts: cases received, on time and late.
+// The report has no weekly figures for overdue cases or overruns across districts.
 func (b *overviewBuilder) provinceCharts() []weekChart {
 	onTime := b.chart(b.Tr("On time"), "", func(w report.WeekCount) ui.Figure {
 		return b.count(w.OnTime, view.Query{Report: view.ReportFilter{OnTimeIn: w.Week}})
@@ -44,7 +46,8 @@ func (b *overviewBuilder) lateChart() weekChart {
 	})
 }
 
-// chart draws one amount of every week, below that of the period.
+// chart builds a bar chart with one bar for each week, and a headline figure for the whole report period. The figureOf
+// function extracts the number to plot, and tone sets the colour (see [weekChart]).
 func (b *overviewBuilder) chart(title, tone string, figureOf func(report.WeekCount) ui.Figure) weekChart {
 	var values []weekValue
 	for _, week := range b.doc.Weeks {
@@ -57,13 +60,14 @@ func (b *overviewBuilder) chart(title, tone string, figureOf func(report.WeekCou
 	return chart
 }
 
-// isOver reports whether a well-formed period has ended.
+// isOver reports whether period ended before the day of the report. The period must be valid.
 func (b *overviewBuilder) isOver(period view.Period) bool {
 	_, lastDay, _ := period.Dates()
 	return lastDay < b.doc.Zone.DateOf(b.doc.Until)
 }
 
-// workloadAfter links the workload of a period, which is that at its end or, if it is not over, that of now.
+// workloadAfter returns the numbers of pending and overdue cases at the end of a period, each with a link to the list
+// of those cases. If the period has not ended yet, the numbers are the current ones.
 func (b *overviewBuilder) workloadAfter(period report.WeekCount) workloadCells {
 	if !b.isOver(period.Week) {
 		return b.workload(period.Workload, view.Query{})
@@ -76,7 +80,8 @@ func (b *overviewBuilder) workloadAfter(period report.WeekCount) workloadCells {
 	}
 }
 
-// wholeOf returns the end of "6 of 64", or "" where it would read "0 of 0".
+// wholeOf formats the total that follows a count, such as "of 64" in "6 of 64". It returns "" if n is 0, to avoid "0 of
+// 0".
 func (b *overviewBuilder) wholeOf(n int) string {
 	if n == 0 {
 		return ""

@@ -7,20 +7,26 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// findingsLine counts the findings that await an answer.
+// findingsLine is the summary of findings on a district's overview page. A finding is a suspicious pattern in the
+// journals, such as buck-passing, that somebody should explain.
 type findingsLine struct {
-	// Each figure counts findings, and links to their cases. Families has those families that have any.
+	// Total counts the unanswered findings. Families has a count for each kind of finding that occurs. Each figure
+	// links to the cases.
 	Total    ui.Figure
 	Families []ui.Figure
-	Circling ui.Figure // the cases that are in a loop
+	Circling ui.Figure // the cases that are going back and forth between offices
 	StepLate ui.Figure
 
-	// Patterns belong to no case, and nobody is asked to answer them.
+	// Patterns lists the patterns found across a unit's cases. They belong to no single case, and need no answer.
 	Patterns          []report.UnitPatterns
 	ArePatternsUnread bool
 }
 
-// findings sums up the overview's unanswered findings, and adds its loops, late steps and office habits.
+// findings builds the overview's summary of findings. A finding is a suspicious pattern in the journals, such as
+// buck-passing, that somebody should explain.
+//
+// The summary counts the unanswered findings, the cases that are going back and forth, and the cases with a late step.
+// It also lists the patterns that span many cases of one unit.
 func (b *overviewBuilder) findings() *findingsLine {
 	total := b.doc.Total()
 	line := &findingsLine{
@@ -29,7 +35,7 @@ func (b *overviewBuilder) findings() *findingsLine {
 	}
 
 	findings := 0
-	cases := map[string]bool{} // one may have findings of several families
+	cases := map[string]bool{} // a set, because one case can have several kinds of finding
 	for _, family := range b.doc.Families {
 		findings += family.Unanswered
 		for _, key := range family.UnansweredCases {
@@ -39,8 +45,8 @@ func (b *overviewBuilder) findings() *findingsLine {
 		if family.Unanswered > 0 {
 			line.Families = append(line.Families, b.unanswered(&family))
 		}
-		// Habits are found in units and not in cases, so they are listed apart. The overview omits them if it could not
-		// look for them, as when the district's log is corrupt.
+		// List these patterns separately, because they belong to units and not to cases. IsOmitted means that the
+		// report could not search for them, as when the district's log is corrupt.
 		if family.Family == finding.OfficePatterns {
 			line.Patterns = family.Units
 			line.ArePatternsUnread = family.IsOmitted
@@ -52,7 +58,8 @@ func (b *overviewBuilder) findings() *findingsLine {
 	return line
 }
 
-// unanswered counts the findings of a family that await an answer.
+// unanswered counts the findings of one kind that nobody has explained yet, and links to their cases. A finding is a
+// suspicious pattern in the journals, such as buck-passing. The text has the form "TITLE (5 in 3 cases)".
 func (b *overviewBuilder) unanswered(family *report.FamilyCount) ui.Figure {
 	query := view.Query{
 		Report: view.ReportFilter{FoundIn: b.doc.Period, Family: string(family.Family), Unanswered: true},

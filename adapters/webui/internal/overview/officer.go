@@ -16,45 +16,48 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// officerPage shows what an officer holds now, beside their work and their excess in a period.
+// officerPage is the template data for an officer's page. It shows the officer's current cases, their work in a period,
+// and their overrun (time spent beyond the steps' time budgets).
 type officerPage struct {
 	ui.Layout
 	UnitTitle, OverviewURL string
 	Dateline               string
 	Name                   string
-	Work                   ui.Figure // the steps of the period
-	Overrun                string    // the end of the headline, or "" if the officer has no excess
+	Work                   ui.Figure // the number of steps that the officer worked on in the period
+	Overrun                string    // the total overrun as a phrase for the headline, or "" if there is none
 
 	Pending, Overdue, StepLate ui.Figure
-	Absences                   []string // sentences about their leave, and about whom they covered for
+	Absences                   []string // sentences about the officer's leave, and about covering for others
 
 	Periods     ui.PeriodMenu
 	ReassignURL string // "" unless the user can reassign the officer's cases
 
-	Charts   []weekChart
-	Steps    []stepWorkRow
-	Visits   []visitRow
-	Charged  []chargedRow // the first of those that AllCases counts
+	Charts []weekChart
+	Steps  []stepWorkRow
+	Visits []visitRow
+	// the cases in which the officer had the largest overruns; AllCases counts every case with one
+	Charged  []chargedRow
 	AllCases ui.Figure
 }
 
-// chargedRow is a case with an excess of the officer.
+// chargedRow is a row on an officer's page for a case in which the officer exceeded a step's time budget.
 type chargedRow struct {
 	caselist.Row
-	IsOwn   bool // the officer still holds it
+	IsOwn   bool // whether the case is assigned to the officer now
 	Overrun string
 }
 
-// maxChargedRows is the most cases with excess that an officer's page lists.
+// maxChargedRows is the maximum number of cases with an overrun that an officer's page lists.
 const maxChargedRows = 5
 
-// officerURL returns the address of an officer's page for a period.
+// officerURL returns the URL of an officer's page for a period.
 func officerURL(district, officer string, period view.Period) string {
 	query := url.Values{"district": {district}, "period": {string(period)}}
 	return "/officers/" + url.PathEscape(officer) + "?" + query.Encode()
 }
 
-// ShowOfficer shows an officer of the district in the URL, or else of the user's.
+// ShowOfficer serves the page that shows an officer's workload and their work in a period. The "district" query
+// parameter defaults to the user's own district.
 func ShowOfficer(req *ui.Request) error {
 	params := req.R.URL.Query()
 	client := req.Client.InDistrict(cmp.Or(params.Get("district"), req.User.District))
@@ -83,16 +86,17 @@ func ShowOfficer(req *ui.Request) error {
 	return req.Render(http.StatusOK, "overview/officer.html", page)
 }
 
-// officerBuilder turns a work log into the parts of its page.
+// officerBuilder builds an officer's page from a [report.WorkLog], the report of that officer's work in a period.
 type officerBuilder struct {
 	*ui.Request
 	log *report.WorkLog
-	// district and calendar are the officer's, who need not be in the district of the user.
+	// district and calendar belong to the officer's district, which can differ from the user's.
 	district view.District
 	calendar *calendar.Calendar
 }
 
-// page returns all of the page but Charged, which needs a query of its own.
+// page builds the template data for the officer's page. The caller must add the table of cases with overruns (the
+// Charged field), because that table needs another query.
 func (b *officerBuilder) page() officerPage {
 	log := b.log
 	name := cmp.Or(log.OfficerName, log.Officer)
@@ -126,8 +130,7 @@ func (b *officerBuilder) page() officerPage {
 	page.Work.Text = b.InCases(b.Tr("%d {step|steps}", log.Steps), log.Steps, log.Worked.All)
 	page.Charts = b.charts()
 
-	// An officer who had no role in the period has no unit, and a unit may have been dissolved since. The title of the
-	// district stands in for it then.
+	// Keep the district's title if the officer had no unit in the period, or if the unit has since been dissolved.
 	if unit := b.district.Unit(log.Unit); unit != nil {
 		page.UnitTitle = unit.Title
 	}
@@ -136,8 +139,8 @@ func (b *officerBuilder) page() officerPage {
 		page.Overrun = b.Tr("%[2]s of overrun in %[1]d {case|cases}", len(log.Charged), overrun)
 	}
 
-	// The page that reassigns cases looks for the officer in the user's own district. So it is offered only for that
-	// district and those that a merger joins with it, and only to a head who may see the officer's work list.
+	// The reassignment page looks for the officer in the user's own district. Link to it only for that district or a
+	// district merged with it, and only for a head who may see the officer's worklist.
 	isColleague := !b.IsElsewhere(b.district.District)
 	if log.Pending > 0 && isColleague && b.Leads(log.Officer) {
 		page.ReassignURL = caselist.ReassignURL(log.Officer)
@@ -145,12 +148,13 @@ func (b *officerBuilder) page() officerPage {
 	return page
 }
 
-// cases returns a count with the link to its list.
+// cases formats the number n, and links it to the list of cases that query selects in the officer's district.
 func (b *officerBuilder) cases(n int, query view.Query) ui.Figure {
 	return ui.Figure{N: n, Text: ui.GroupDigits(n, b.Lang), URL: caselist.URL(b.district.District, query)}
 }
 
-// work returns a count of the officer's steps with the link to their cases, which a query selects by period and kind.
+// work formats how many steps the officer worked on and in how many cases, such as "12 in 9 cases". The figure links to
+// a list of those cases. The query supplies the list's other filters, such as the period.
 func (b *officerBuilder) work(steps, cases int, query view.Query) ui.Figure {
 	query.Report.Worker = b.log.Officer
 	counted := b.cases(steps, query)
@@ -158,9 +162,9 @@ func (b *officerBuilder) work(steps, cases int, query view.Query) ui.Figure {
 	return counted
 }
 
-// workingDays returns the working days of the period that have begun.
+// workingDays returns the working days in the report's period, up to and including today.
 func (b *officerBuilder) workingDays() (days []calendar.Date) {
-	first, last, _ := b.log.Period.Dates() // WorkLog has checked it
+	first, last, _ := b.log.Period.Dates() // WorkLog has validated the period
 	for day := first; day <= min(last, b.calendar.DateOf(b.Now)); day++ {
 		if b.calendar.Covers(day) && len(b.calendar.Hours(day)) > 0 {
 			days = append(days, day)
@@ -169,9 +173,10 @@ func (b *officerBuilder) workingDays() (days []calendar.Date) {
 	return days
 }
 
-// dateline gives the dates of the period, and on how many of its working days the officer was not on leave all day.
+// dateline returns the line that gives the report's dates and the officer's attendance, such as "02/03/2026 to
+// 08/03/2026 · present on 4 of 5 working days". Leave for part of a day counts as present. Future days are not counted.
 func (b *officerBuilder) dateline() string {
-	first, last, _ := b.log.Period.Dates() // WorkLog has checked it
+	first, last, _ := b.log.Period.Dates() // WorkLog has validated the period
 	zone := b.calendar.Zone()
 	dates := b.Tr("dates::%s to %s", zone.FormatDate(first), zone.FormatDate(last))
 
@@ -188,8 +193,8 @@ func (b *officerBuilder) dateline() string {
 	return dates + " · " + b.Tr("present on %[2]d of %[1]d working {day|days}", len(days), present)
 }
 
-// absences describes the officer's leave, and the leave of others for which they were the substitute. It counts the
-// working days of the period that have begun.
+// absences returns a sentence for each leave that affected the officer during the report's period. The officer was
+// either absent, or covered for an absent colleague. The sentences count only working days up to today.
 func (b *officerBuilder) absences() (sentences []string) {
 	days := b.workingDays()
 	for _, leave := range b.district.Leave {
@@ -202,7 +207,7 @@ func (b *officerBuilder) absences() (sentences []string) {
 
 		isOwn := leave.Officer == b.log.Officer
 		switch {
-		case count == 0: // the leave touches none of those days
+		case count == 0: // the leave includes none of those days
 		case isOwn && leave.Substitute != "":
 			substitute := b.district.OfficerName(leave.Substitute)
 			sentences = append(sentences, b.Tr("Was on leave on %d {day|days}, covered by %s.", count, substitute))
@@ -216,7 +221,8 @@ func (b *officerBuilder) absences() (sentences []string) {
 	return sentences
 }
 
-// charts returns the four figures of the period, each above its weeks.
+// charts returns the four weekly bar charts on an officer's page: steps worked on, cases sent back, cases with an
+// overrun, and total overrun. An overrun is time spent beyond a step's time budget.
 func (b *officerBuilder) charts() []weekChart {
 	log := b.log
 	charged := func(n int, period view.Period) ui.Figure {
@@ -226,8 +232,8 @@ func (b *officerBuilder) charts() []weekChart {
 	steps := b.chart(b.Tr("Steps, finished or not"), "", func(w report.OfficerWeek) ui.Figure {
 		return b.work(w.Steps, w.Worked.All, view.Query{Report: view.ReportFilter{WorkedIn: w.Week}})
 	})
-	if median := log.UnitMedianSteps; median != nil { // nil if the officer had no role in the period, and so no unit
-		// A median of whole numbers is whole, or a half.
+	if median := log.UnitMedianSteps; median != nil { // nil if the officer had no unit in the period
+		// A median of whole numbers ends in .0 or .5.
 		text := ui.GroupDigits(int(*median), b.Lang)
 		if hasHalf := *median > float64(int64(*median)); hasHalf {
 			text = b.Tr("number::%d.%d", int(*median), 5)
@@ -251,7 +257,8 @@ func (b *officerBuilder) charts() []weekChart {
 	return []weekChart{steps, returns, cases, overrun}
 }
 
-// chart draws a figure of each of the log's weeks, below that of the period.
+// chart builds a bar chart with one bar for each week of the officer's work, and a headline figure for the whole report
+// period. The figureOf function extracts the number to plot, and tone sets the colour (see [weekChart]).
 func (b *officerBuilder) chart(title, tone string, figureOf func(report.OfficerWeek) ui.Figure) weekChart {
 	log := b.log
 	values := make([]weekValue, len(log.Weeks))
@@ -272,10 +279,12 @@ func (b *officerBuilder) chart(title, tone string, figureOf func(report.OfficerW
 	return chart
 }
 
-// chargedRows returns the cases in which the officer has the most excess, with who holds each now.
+// chargedRows returns table rows for the cases in which the officer had the largest overruns, up to maxChargedRows. An
+// overrun is time spent beyond a step's time budget. The cases are queried again, so that the rows show their current
+// assignees.
 func (b *officerBuilder) chargedRows(client *engine.Client) (rows []chargedRow, err error) {
 	shown := ui.FirstN(b.log.Charged, maxChargedRows)
-	if len(shown) == 0 { // a query without ids would select all cases
+	if len(shown) == 0 { // a query without IDs would select all cases
 		return nil, nil
 	}
 
@@ -290,13 +299,15 @@ func (b *officerBuilder) chargedRows(client *engine.Client) (rows []chargedRow, 
 
 	for _, charged := range shown {
 		i := slices.IndexFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == charged.ID })
-		if i >= 0 { // the query may leave a case out, such as one that has been damaged since the log was read
+		if i >= 0 { // a case may be missing, for example if it was damaged after the report was read
 			rows = append(rows, b.chargedRow(&found.Cases[i], charged))
 		}
 	}
 	return rows, nil
 }
 
+// chargedRow builds the row for a case in which the officer exceeded a step's time budget. If the case is resolved, the
+// row says whether it was late, instead of showing the time left.
 func (b *officerBuilder) chargedRow(listed *view.ListedCase, charged report.ChargedCase) chargedRow {
 	row := chargedRow{Row: caselist.NewRow(b.Request, listed), Overrun: b.Hours(charged.OverrunSeconds)}
 	row.IsOwn = ui.Deref(ui.Deref(listed.Assignee).Officer) == b.log.Officer
@@ -305,7 +316,8 @@ func (b *officerBuilder) chargedRow(listed *view.ListedCase, charged report.Char
 	}
 
 	row.Tone = ""
-	if ui.Deref(listed.Outcome) == string(procedure.Transferred) { // the row says so, and nothing was settled
+	// A transferred case is not resolved, and the row already mentions the transfer.
+	if ui.Deref(listed.Outcome) == string(procedure.Transferred) {
 		return row
 	}
 	row.Left = b.Tr("Resolved on time")

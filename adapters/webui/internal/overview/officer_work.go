@@ -6,24 +6,27 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// stepWorkRow is an officer's work in one step of a procedure.
+// stepWorkRow summarises an officer's work on one step of a procedure, across all cases in the report's period.
 type stepWorkRow struct {
 	report.StepWork
-	MapURL         string    // "" if the district does not run the procedure, as with that of a request
-	Done, SentBack ui.Figure // the steps, and those that ended in a return
+	MapURL         string    // the link to the process map; "" if the district does not run the procedure
+	Done, SentBack ui.Figure // how often the officer worked on the step, and sent the case back
 	Median, P90    timeBar
-	Allowed        string // "" if the step has no allowance, and so no bars
+	Allowed        string // the step's time budget; "" if it has none, and then no bars are drawn
 }
 
-// timeBar is a time in a bullet chart. As on the process map, the allowance is in the middle of the scale.
+// timeBar is a horizontal bar that compares a duration with a step's time budget. The budget is at the middle of the
+// chart, so the full width is twice the budget.
 type timeBar struct {
 	Text    string
-	Percent int64 // of the chart's width
-	// IsOver reports that the time exceeds the allowance, and IsCut that it exceeds the scale too.
+	Percent int64 // the bar's length as a percentage of the chart's width
+	// IsOver reports that the duration exceeds the budget. IsCut reports that it exceeds the chart's width too.
 	IsOver, IsCut bool
 }
 
-// visitRow is one step of an officer's work log.
+// visitRow is a row on an officer's page for one visit, which is one stay of a case in a step. Did says what the
+// officer did, and Held is the working time for which the officer had the case. IsOver reports that the officer
+// exceeded the step's time budget.
 type visitRow struct {
 	Number, URL    string
 	Procedure, Did string
@@ -32,12 +35,14 @@ type visitRow struct {
 	IsOver         bool
 }
 
+// stepRows returns a row for each procedure step that the officer worked on. The row compares the officer's median and
+// 90th percentile times with the step's time budget.
 func (b *officerBuilder) stepRows() (rows []stepWorkRow) {
 	for _, step := range b.log.ByStep {
 		allowed := ui.Deref(step.AllowedSeconds)
 		row := stepWorkRow{
 			StepWork: step,
-			Median:   b.timeBar(*step.MedianSeconds, allowed), // a step of the log has at least one time
+			Median:   b.timeBar(*step.MedianSeconds, allowed), // never nil, because a listed step has a measurement
 			P90:      b.timeBar(*step.P90Seconds, allowed),
 		}
 
@@ -49,7 +54,7 @@ func (b *officerBuilder) stepRows() (rows []stepWorkRow) {
 		query.Report.SentBack = true
 		row.SentBack = b.work(step.Returns, step.Worked.Returned, query)
 
-		if allowed > 0 { // a wait has no allowance, nor has a step to which no limit applies
+		if allowed > 0 { // 0 for a waiting period, or a step without a time limit
 			row.Allowed = b.Hours(allowed)
 		}
 		if b.district.Runs(step.Procedure).Procedure != "" {
@@ -60,7 +65,8 @@ func (b *officerBuilder) stepRows() (rows []stepWorkRow) {
 	return rows
 }
 
-// timeBar measures some seconds against an allowance, which is 0 if there is none.
+// timeBar returns a bar that compares a duration with the time allowed, both in seconds. A duration equal to the time
+// allowed fills half the chart. If allowed is 0, there is no limit and only Text is set.
 func (b *officerBuilder) timeBar(seconds, allowed int64) timeBar {
 	bar := timeBar{Text: b.Hours(seconds)}
 	if allowed == 0 {
@@ -68,16 +74,16 @@ func (b *officerBuilder) timeBar(seconds, allowed int64) timeBar {
 	}
 
 	scale := 2 * allowed
-	bar.Percent = max(1, 100*min(seconds, scale)/scale) // even no time at all leaves a mark
+	bar.Percent = max(1, 100*min(seconds, scale)/scale) // keep the bar visible even for 0 seconds
 	bar.IsOver = seconds > allowed
 	bar.IsCut = seconds > scale
 	return bar
 }
 
-// visitRows returns a row for each visit to a step that the work log lists.
+// visitRows returns a row for each time that the officer worked on a step of a case in the report's period.
 func (b *officerBuilder) visitRows() (rows []visitRow) {
 	for _, item := range b.log.Items {
-		if item.Step == nil { // the receipt of a case is work too, but it is no step
+		if item.Step == nil { // the report also lists receiving a case, which is not a step
 			continue
 		}
 
@@ -90,7 +96,7 @@ func (b *officerBuilder) visitRows() (rows []visitRow) {
 			Held:      b.Hours(int64(item.Held)),
 			IsOver:    item.Overrun > 0,
 		}
-		if item.Finished { // Done is nil unless this officer made the move that ended the visit
+		if item.Finished { // Done is nil unless this officer finished the step
 			row.Done = view.FormatTime(*item.Done, item.Zone)
 		}
 		rows = append(rows, row)

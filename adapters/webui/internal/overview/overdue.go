@@ -15,26 +15,28 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// overdueRow is an overdue case, with who holds it now and whose time it was.
+// overdueRow is a row in the overview's list of overdue cases. It shows the current assignee, and who caused the delay.
 type overdueRow struct {
-	Delay            string // "Overdue by 16 h"
-	URL, Name, Title string // Name is the applicant's, or else the number of the case
-	Returns          int    // how often it was sent back
+	Delay            string // such as "Overdue by 16 h"
+	URL, Name, Title string // Name is the applicant's name, or else the case number
+	Returns          int    // how often the case was sent back
 	Assignee, Step   string
-	Reminder         string // who has reminded the holder and when, or why nobody can
+	Reminder         string // who reminded the assignee and when, or why a reminder cannot be sent
 	Shares           []shareCell
 	Transition       *ui.TransitionButton
 }
 
-// shareCell is a party's share of the lateness of a case. Only an officer has a URL.
+// shareCell shows what percentage of a case's delay one party caused. URL is set only if the party is an officer whose
+// page the user may see.
 type shareCell struct{ Title, URL, Percent string }
 
-// maxOverdueRows is the most overdue cases that the overview shows.
+// maxOverdueRows is the maximum number of overdue cases that the overview shows.
 const maxOverdueRows = 5
 
-// overdueRows returns the cases that have been overdue for longest.
+// overdueRows returns rows for the district's most urgent overdue cases, up to maxOverdueRows. A case is overdue only
+// if the applicant's due date has passed; a late step is not enough.
 func (b *overviewBuilder) overdueRows() ([]overdueRow, error) {
-	// The overview lists the cases with a late step too, after the overdue ones.
+	// AnyOverdue lists the overdue cases first, followed by the cases that only have a late step.
 	var ids []string
 	for _, c := range ui.FirstN(b.doc.AnyOverdue, maxOverdueRows) {
 		if !c.IsStepLate() {
@@ -45,15 +47,14 @@ func (b *overviewBuilder) overdueRows() ([]overdueRow, error) {
 		return nil, nil
 	}
 
-	// The overview has neither the applicants nor what the user can do.
+	// Query the cases, because the report lacks the applicants' names and the commands that the user can send.
 	query := view.Query{IDs: ids, Applicants: true, Details: true}
 	found, err := caselist.FindCases(b.Request, b.Client.InDistrict(b.district.District), query)
 	if err != nil {
 		return nil, err
 	}
 
-	// The rows keep the order of the overview, which also has the shares. Its cases that were not asked for above are
-	// not in found, and get no row.
+	// Keep the report's order. Cases that were not queried above are not in found, and get no row.
 	var rows []overdueRow
 	for _, overdue := range b.doc.AnyOverdue {
 		if i := slices.IndexFunc(found.Cases, func(c view.ListedCase) bool { return c.ID == overdue.ID }); i >= 0 {
@@ -63,16 +64,18 @@ func (b *overviewBuilder) overdueRows() ([]overdueRow, error) {
 	return rows, nil
 }
 
+// overdueRow builds the overview's row for an overdue case. Both parameters describe the same case: c supplies its
+// current details, and overdue says who caused the delay.
 func (b *overviewBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCase) overdueRow {
 	listed := caselist.NewRow(b.Request, c)
 	assignee := ui.Deref(c.Assignee)
-	// The holder is the other office that is doing the step, or else the officer, or else the unit of an unclaimed
-	// case. The user's own name is not replaced by "Me", because the page is handed round.
+	// Name the other office that is doing the step, or else the assigned officer, or else the unit. Other lists show
+	// the user's own name as "Me", but this page is shared with others.
 	assigneeName := cmp.Or(ui.Deref(c.AtOffice()).Label, assignee.OfficerLabel(), assignee.UnitTitle, assignee.Unit)
 	switch {
 	case len(overdue.Awaited) > 0:
 		assigneeName = b.Tr("Waiting for %s", strings.Join(overdue.Awaited, "; "))
-	case c.WaitsFor != nil && c.AtOffice() == nil: // the table of units counts it in this row, and for no officer
+	case c.WaitsFor != nil && c.AtOffice() == nil: // the table of units counts the case under this same title
 		assigneeName = b.Tr("Waiting for an applicant, a date or a request")
 	}
 
@@ -94,14 +97,17 @@ func (b *overviewBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCa
 	return row
 }
 
-// reminder says who has reminded the holder of a case and when, or why nobody can. It returns "" otherwise.
+// reminder returns the note about reminders for an overdue case. The note says who reminded the assignee and when, or
+// that the case is at an outside office that cannot be reminded. Otherwise the result is "".
 func (b *overviewBuilder) reminder(c *view.ListedCase) string {
-	// A request in the district itself is a case of its own, whose holder can be reminded.
+	// Another office may be carrying out the case's current step. If that office is in this district, it works on a
+	// child case, whose assignee can be reminded. Any other office cannot be reminded through the system.
 	if office := c.AtOffice(); office != nil && ui.Deref(office.District) != b.district.District {
 		return b.Tr("A reminder cannot be sent from here: call or write to that office.")
 	}
 
-	// A case has at most one reminder. Its other prompts are requests for explanations, which the row has no cell for.
+	// c.Prompts lists the unanswered messages from leaders. At most one is a reminder. The others ask for explanations,
+	// which the row does not show.
 	for _, prompt := range c.Prompts {
 		if prompt.Kind == journal.Reminded {
 			return i18n.Capitalise(prompt.Message)
@@ -116,7 +122,8 @@ func (b *overviewBuilder) shareCell(share view.Share) shareCell {
 		return cell
 	}
 
-	// The share is on the page of its case too, but the officer's page needs the right to their work log.
+	// Link to the officer's page only if the user may read that officer's work log. The share itself is no secret,
+	// because the case's page shows it too.
 	officer := *share.Party.Officer
 	cell.Title = b.district.OfficerName(officer)
 	if b.Client.InDistrict(b.district.District).Can(b.Ctx(), auth.OpWorkLog, officer) == nil {
@@ -125,7 +132,9 @@ func (b *overviewBuilder) shareCell(share view.Share) shareCell {
 	return cell
 }
 
-// followUpTransition returns what the user can do about a late case, or nil. It offers no second reminder on one day.
+// followUpTransition returns the button with which a leader follows up on an overdue case, or nil. It offers the first
+// action that the user can take: read an explanation, assign an unassigned case, or remind the assignee. It does not
+// offer a second reminder on the same day.
 func (b *overviewBuilder) followUpTransition(c *view.ListedCase) *ui.TransitionButton {
 	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
 		return p.Kind == journal.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)

@@ -9,51 +9,54 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// weekChart is a figure, above a bar for each of the weeks that lead up to it. The template weekCharts draws a row of
-// them.
+// weekChart is a headline figure for a period, shown above a bar chart with one bar for each recent week. The template
+// weekCharts draws it.
 type weekChart struct {
 	Title string
-	Tone  string // "danger", "warning" or "": the colour of the bars, and of a figure that is not 0
-	// Whole follows Figure, as in "6 of 64", and Note qualifies it. Each figure links to its cases if it has a URL.
+	Tone  string // the colour of the bars and of a non-zero Figure: "danger", "warning" or ""
+	// Figure is the headline number. Whole is an optional total after it, such as "of 64" in "6 of 64". Note is an
+	// optional remark, such as "now".
 	Figure, Whole ui.Figure
 	Note          string
 
 	Bars        []weekBar
-	First, Last string // the labels under the outer bars; First is "" if there is only one bar
-	Label       string // the bars in words
+	First, Last string // the labels below the first and last bars; First is "" if there is only one bar
+	Label       string // the chart as text, for screen readers
 }
 
-// weekBar is the bar of one week. Its measures are percentages of the chart's width and height.
+// weekBar is one bar of a weekChart. X is a percentage of the chart's width, and Y and Height are percentages of its
+// height.
 type weekBar struct {
 	X, Y, Height float64
 	Tooltip      string
 	IsInPeriod   bool
-	URL          string // of the cases behind the bar; "" if there are none
+	URL          string // the list of the cases that the bar counts, or "" if there are none
 }
 
-// weekValue is the amount of one week, with the text that says it and the URL of its cases.
+// weekValue is the data for one bar of a weekChart: the week's amount, that amount as text, and the link to the cases.
 type weekValue struct {
 	week      view.Period
 	amount    int64
 	text, url string
 }
 
-// newWeekChart draws some weeks, the oldest first, and marks those of a period. The caller adds the figure.
+// newWeekChart lays out a bar chart of the last [ui.ChartWeeks] values, which must be in order, oldest first. It
+// highlights the weeks that overlap period. The caller sets the chart's headline Figure.
 func newWeekChart(req *ui.Request, title, tone string, period view.Period, values []weekValue) weekChart {
-	const stub = 2 // the height of a week with nothing, which tells it from a week that is omitted
+	const stub = 2 // the minimum bar height, so that a zero differs from a missing week
 
 	chart := weekChart{Title: title, Tone: tone}
 	values = values[max(0, len(values)-ui.ChartWeeks):]
-	if len(values) == 0 { // as for a period before the district began
+	if len(values) == 0 { // for example, in a period before the district existed
 		return chart
 	}
 
-	largest := int64(1) // it is a divisor
+	largest := int64(1) // at least 1, because it is a divisor
 	for _, value := range values {
 		largest = max(largest, value.amount)
 	}
 
-	// The latest week is always at the right edge, so a young district leaves room on the left.
+	// Align the bars to the right, so that the latest week is always in the same place.
 	firstSlot := ui.ChartWeeks - len(values)
 	firstDay, lastDay, _ := period.Dates()
 	var tooltips []string

@@ -9,15 +9,15 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// ErrNoPage is the error for an address that has no page.
+// ErrNoPage is the error that a handler returns to respond with 404 Not Found.
 var ErrNoPage = &errs.Error{Kind: errs.ErrNotFound, Message: i18n.T("there is no such page")}
 
-// BadRequest returns the error for input that cannot be used. The cause may be nil.
+// BadRequest returns an [errs.ErrInvalid] error with a translatable message for the user. The cause may be nil.
 func BadRequest(cause error, msg i18n.Msg, args ...any) error {
 	return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T(msg, args...), Err: cause}
 }
 
-// BadDate returns the error for input that is not a date.
+// BadDate returns the error to show when the user's input cannot be parsed as a date.
 func BadDate(input string) error {
 	return BadRequest(nil, "cannot read the date «%s»", input)
 }
@@ -27,22 +27,24 @@ type errorPage struct {
 	Message string
 }
 
-// LogFailure logs why a request failed, unless the user has hung up.
+// LogFailure logs an error with the request's route. The first argument is the log message. Nothing is logged if the
+// client has disconnected.
 func (req *Request) LogFailure(what string, err error) {
 	if !web.HasHungUp(req.Ctx()) {
 		req.Log.ErrorContext(req.Ctx(), what, "route", req.R.Pattern, "error", err)
 	}
 }
 
-// describeError returns the status and the text of an error page. Details of server errors are logged, not shown,
-// except that the page explains a timeout, an untrusted clock or a damaged case.
+// describeError returns the HTTP status and the message for an error page. An internal error is logged, and the user
+// normally gets only a generic message. Three server failures get a specific message: a timeout, a jump in the system
+// clock, and a corrupt journal.
 func (req *Request) describeError(err error) (status int, message string) {
-	// The request's time limit has cancelled its context, so err is probably just a consequence of that.
+	// Check for a timeout first, because err is then probably just a result of the cancelled context.
 	if web.IsOutOfTime(req.Ctx()) {
 		return http.StatusServiceUnavailable, web.TookTooLong.In(req.Lang)
 	}
 	_, status = web.Classify(err)
-	// An untrusted clock has the status of a server error, but the user needs its reason: changes fail until somebody
+	// A jump in the system clock has a 5xx status, but the user needs the reason: all changes fail until somebody
 	// corrects or confirms the clock.
 	if status < http.StatusInternalServerError || web.IsClockUntrusted(err) {
 		return status, req.Explain(err)
@@ -54,14 +56,14 @@ func (req *Request) describeError(err error) (status int, message string) {
 		message = req.Explain(err) + " " +
 			req.Tr("The case cannot be shown or processed until it is restored from a backup. Tell an administrator.")
 	}
-	// The log record has the same id. A request has none unless the middleware in front of this handler gave it one.
+	// Show the request ID, which is also in the log record. There is an ID only if middleware has assigned one.
 	if id := web.RequestOf(req.Ctx()).ID; id != "" {
 		message += req.Tr(" Reference for the administrator: %s.", id)
 	}
 	return status, message
 }
 
-// RenderError renders the error page.
+// RenderError responds with an error page for err. It falls back to plain text if the page cannot be rendered.
 func (req *Request) RenderError(err error) {
 	status, message := req.describeError(err)
 	page := errorPage{req.NewLayout(req.Tr("Cannot show this page"), ""), message}
@@ -70,7 +72,7 @@ func (req *Request) RenderError(err error) {
 	}
 }
 
-// RenderPublicError is RenderError for a page that needs no sign-in.
+// RenderPublicError is like [Request.RenderError], for a page that needs no sign-in.
 func (req *Request) RenderPublicError(err error) {
 	status, message := req.describeError(err)
 	page := errorPage{req.NewPublicLayout(req.Tr("Cannot show this page")), message}
@@ -79,17 +81,18 @@ func (req *Request) RenderPublicError(err error) {
 	}
 }
 
-// Rejection returns the status and the banner of a page that shows a form again, because of err.
+// Rejection returns the HTTP status and the error banner for showing a form again after err rejected it.
 func (req *Request) Rejection(err error) (int, *Banner) {
 	_, status := web.Classify(err)
 	return status, &Banner{Text: req.Explain(err), IsError: true}
 }
 
-// Explain returns what went wrong as a sentence. It leaves out the engine's hint, which is
-// meant for whoever writes commands.
+// Explain returns the message of err as a sentence in the user's language. It leaves out the engine's hint, which is
+// meant for people who write commands and not for users of the web pages.
 func (req *Request) Explain(err error) string { return Sentence(req.ReasonOf(err)) }
 
-// ReasonOf is Explain as a phrase, without the capital and the full stop.
+// ReasonOf is like [Request.Explain], but does not add a capital letter or a full stop, so the message can be part of a
+// sentence.
 func (req *Request) ReasonOf(err error) string {
 	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		return refused.Detail.Reason
@@ -100,9 +103,9 @@ func (req *Request) ReasonOf(err error) string {
 	return i18n.ErrorText(err).In(req.Lang)
 }
 
-// The engine decides who may change what in a member of a province. This file keeps the pages from offering the rest.
-
-// ErrLeftToProvince refuses a member of a province a change that only the province may make.
+// ErrLeftToProvince is the error for a page that a district may not use because its province manages that
+// configuration. The engine enforces the rule; the pages use this error to avoid offering a change that would be
+// refused.
 var ErrLeftToProvince = &errs.Error{
 	Kind:    errs.ErrDenied,
 	Message: i18n.T("the province sets this for all its member districts; ask the province's administrator"),

@@ -10,13 +10,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Tr formats a message in one language.
+// Tr translates msg into language l, and formats it with args.
 func Tr(l i18n.Lang, msg i18n.Msg, args ...any) string { return msg.In(l, args...) }
 
 // Sentence capitalises a phrase and ends it with a full stop.
 func Sentence(s string) string { return i18n.Capitalise(s) + "." }
 
-// ShortTitle drops the parenthesised part at the end of a title.
+// ShortTitle shortens a title for a button or a list, by dropping everything from the first " (". For example,
+// "Building permit (private house)" becomes "Building permit".
 func ShortTitle(title string) string {
 	title, _, _ = strings.Cut(title, " (")
 	return title
@@ -44,8 +45,8 @@ func Deref[T any](p *T) (v T) {
 	return v
 }
 
-// ShortNumber returns the day and serial number at the end of a case number, such as "261217-0012". People refer to a
-// case by these within their district.
+// ShortNumber returns the date and serial number at the end of a case number, such as "261217-0012". Officers use this
+// short form within their own district.
 func ShortNumber(number string) string {
 	if i := strings.LastIndexByte(number, '-'); i > 0 {
 		return number[strings.LastIndexByte(number[:i], '-')+1:]
@@ -53,12 +54,13 @@ func ShortNumber(number string) string {
 	return number
 }
 
-// Hours formats a duration in the language of the page.
+// Hours formats a number of seconds as hours and minutes in the user's language, such as "7 h 15 min".
 func (req *Request) Hours(seconds int64) string {
 	return calendar.DurationText(time.Duration(seconds) * time.Second).In(req.Lang)
 }
 
-// FormatMoment returns when an entry was made.
+// FormatMoment returns the local time and date of journal entry seq in case c, such as "09:30 7 Jan". Entries are
+// numbered from 1.
 func (req *Request) FormatMoment(c *view.CaseDetail, seq int64) string {
 	at := c.History[seq-1].At
 	return c.Calendar.Local(at).Format("15:04 ") + timetext.ShortDate(c.Calendar.DateOf(at)).In(req.Lang)

@@ -7,11 +7,14 @@ import (
 	"strings"
 )
 
-// A move that is made in the work list or at the counter sends the address of that list in its field "from". The user
-// then returns to the same tab and page.
+// This file keeps the user's place in a list of cases. A form in the worklist or on the front desk's page submits the
+// list's URL in its "from" field. After the command, the user returns to the same tab and page.
 
-// ParseListURL returns the path of the work list or the counter, and the position in it. For any other address,
-// the path is "" and the position is empty.
+// ParseListURL splits the URL of a list of cases into its path and the user's position in the list. The position holds
+// the query parameters "tab" and "from" (the offset of the first row).
+//
+// It accepts only the worklist ("/") and the front desk's page ("/reception"). For any other URL, path is "" and
+// position is empty.
 func ParseListURL(address string) (path string, position url.Values) {
 	path, query, _ := strings.Cut(address, "?")
 	if path != "/" && path != "/reception" {
@@ -20,14 +23,17 @@ func ParseListURL(address string) (path string, position url.Values) {
 	return path, parsePosition(query)
 }
 
-// parsePosition returns the parameters of a query that name a tab and its first row.
+// parsePosition parses a query string and keeps only the parameters that give the user's place in a list: "tab", and
+// "from" (the offset of the first row).
 func parsePosition(query string) url.Values {
 	params, _ := url.ParseQuery(query) // malformed parameters are left out
 	maps.DeleteFunc(params, func(name string, _ []string) bool { return name != "tab" && name != "from" })
 	return params
 }
 
-// ListPosition returns the position from which a move was posted, or else the one in the URL.
+// ListPosition returns the query parameters that select the user's current tab and page in a list of cases. A form that
+// is submitted from a list carries the list's URL in its "from" field, and ListPosition reads that URL. For any other
+// request, it reads the request's own URL.
 func (req *Request) ListPosition() url.Values {
 	if path, position := ParseListURL(req.R.PostForm.Get("from")); path != "" {
 		return position
@@ -35,7 +41,8 @@ func (req *Request) ListPosition() url.Values {
 	return parsePosition(req.R.URL.RawQuery)
 }
 
-// TabURL returns the address of the page of a tab that begins with a given row.
+// TabURL returns the URL of one page of a tab in the list at path. The from parameter is the offset of the page's first
+// row.
 func TabURL(path, tab string, from int) string {
 	params := url.Values{"tab": {tab}}
 	if from > 0 {
@@ -44,7 +51,9 @@ func TabURL(path, tab string, from int) string {
 	return BuildURL(path, params)
 }
 
-// RowFormURL returns the address of a list with the form of a move open. Without a list, it is that of the case's page.
+// RowFormURL returns a URL that opens a command's form inside a list of cases, in the row of one case. The arguments
+// are the list's current URL, the case's number and the command's event name. If [ParseListURL] does not accept the
+// list's URL, the form opens on the case's own page instead.
 func RowFormURL(list, number, event string) string {
 	path, params := ParseListURL(list)
 	if path == "" {
@@ -55,7 +64,8 @@ func RowFormURL(list, number, event string) string {
 	return RowURL(path, params, number)
 }
 
-// RowURL returns the address of a list. The work list is long, so it scrolls to the row of the case.
+// RowURL returns the URL of a list of cases. For the worklist (path "/"), which can be long, it adds a fragment that
+// scrolls to the case with the given number.
 func RowURL(path string, params url.Values, number string) string {
 	if path == "/" {
 		return BuildURL(path, params) + "#" + number

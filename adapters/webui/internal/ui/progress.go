@@ -11,22 +11,23 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 )
 
-// Progress is shown once work has taken progressInterval, and is renewed no more often than that. The response must end
-// within progressTimeout.
+// The first progress bar is sent once the work has taken progressInterval, and updates are at least that far apart.
+// progressTimeout is the write deadline for a response that shows progress.
 const (
 	progressInterval = time.Second
 	progressTimeout  = time.Hour
 )
 
-// ShowProgress begins a stage of long work, and returns the function that reports how much of it is done. Call it after
-// reading the form. From then on the request has no time limit, and goes on if the user leaves.
+// ShowProgress shows a progress bar while a handler does slow work. It returns the function with which the work reports
+// how much is done. Call ShowProgress after reading the form, and again for each further stage. From the first call,
+// the request's context has no deadline and is not cancelled if the user leaves.
 //
-// The handler ends as usual, with a page, a redirect or an error. But if the progress has been shown, the header has
-// been sent with status 200, so the handler must not rely on a cookie or on another header.
+// The handler ends as usual, with a page, a redirect or an error. However, showing a bar sends the HTTP header with
+// status 200, so the handler must not rely on setting a cookie or another header.
 func (req *Request) ShowProgress(title string) (report func(done, total int)) {
 	stream, hasBegun := req.W.(*progressStream)
 	if !hasBegun {
-		// Not every connection supports deadlines.
+		// Ignore the error, because not every connection supports deadlines.
 		_ = http.NewResponseController(req.W).SetWriteDeadline(time.Now().Add(progressTimeout))
 		req.R = req.R.WithContext(context.WithoutCancel(req.Ctx()))
 
@@ -36,25 +37,31 @@ func (req *Request) ShowProgress(title string) (report func(done, total int)) {
 	return func(done, total int) { stream.show(progressBar{title, done, total}) }
 }
 
-// progressBar says how far a stage of the work is.
+// progressBar is the template data for one update of a progress bar.
 type progressBar struct {
 	Title       string
 	Done, Total int
 }
 
-// progressStream is a response that begins with progress bars, and ends with the body of the handler's page. The style
-// sheet hides a bar as soon as anything follows it. This needs no script, and no state that other nodes would lack.
-// Its writes ignore errors, which mean that the user has left.
+// progressStream is an http.ResponseWriter that streams progress bars, followed by the body of the handler's page. The
+// style sheet hides a bar as soon as anything follows it, so only the latest bar is visible. This needs no JavaScript,
+// and no state shared between servers.
+//
+// Errors in writing a bar are ignored, because they mean that the user has left.
 type progressStream struct {
 	http.ResponseWriter
 	req *Request
 
-	mu      sync.Mutex // several goroutines may report, though not after the work has ended
+	mu      sync.Mutex // serialises show; several goroutines may report progress, but not after the work has ended
 	shownAt time.Time  // when the last bar was sent, or else when the work began
-	isOpen  bool       // the header and the beginning of the page have been sent
+	isOpen  bool       // whether the HTTP header and the start of the page have been sent
 }
 
-// show sends a bar, if it is time for one. Only a browser gets bars, because any other caller needs the true status.
+// show sends a progress bar to the browser, at most once per progressInterval. Work that ends within the first interval
+// gets no bar.
+//
+// Clients other than browsers get no bars either. Sending a bar fixes the HTTP status at 200, and those clients need
+// the real status.
 func (s *progressStream) show(bar progressBar) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -67,14 +74,15 @@ func (s *progressStream) show(bar progressBar) {
 
 	if !s.isOpen {
 		s.isOpen = true
-		s.Header().Set("X-Accel-Buffering", "no") // nginx would hold the bars back until the end
+		s.Header().Set("X-Accel-Buffering", "no") // otherwise nginx buffers the bars until the end
 		_ = s.req.Templates.Respond(s.ResponseWriter, s.req.R, http.StatusOK, "progressHeader", s.req.Lang, nil)
 	}
 	_ = s.req.Templates.Execute(s.ResponseWriter, "progressBar", s.req.Lang, bar)
 	_ = http.NewResponseController(s.ResponseWriter).Flush()
 }
 
-// WriteHeader sends the status, unless it is too late for that. A redirect then becomes part of the page.
+// WriteHeader sends the status, unless a progress bar has already sent the HTTP header. In that case it ignores the
+// status, and writes any redirect into the page as HTML.
 func (s *progressStream) WriteHeader(status int) {
 	if !s.isOpen {
 		s.ResponseWriter.WriteHeader(status)
@@ -86,7 +94,8 @@ func (s *progressStream) WriteHeader(status int) {
 	}
 }
 
-// Write sends a whole page or, after the bars, its body.
+// Write sends the handler's page. If progress bars have already begun the HTML document, it sends only what follows the
+// page's <body> tag.
 func (s *progressStream) Write(page []byte) (int, error) {
 	if _, body, hasBody := bytes.Cut(page, []byte("<body>")); s.isOpen && hasBody {
 		_, err := s.ResponseWriter.Write(body)

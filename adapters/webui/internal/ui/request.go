@@ -15,32 +15,35 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Request is one request for a page. Every handler takes one. On a page that needs no
-// sign-in, User, Client, Now, UntrustedClock, Home and Cal are not set.
+// Request holds an HTTP request together with the signed-in user and their district. Every page handler takes one. On a
+// page that needs no sign-in, User, Client, Now, UntrustedClock, Home and Cal are not set.
 type Request struct {
 	*Server
 	W    http.ResponseWriter
 	R    *http.Request
 	Lang i18n.Lang
 	User view.Identity
-	// Client asks as the user, in their language. In a trial run it is the trial's operator.
+	// Client calls the engine with the user's rights and language. While the editor tests an unpublished procedure,
+	// Client instead has full access to a temporary engine.
 	Client         *engine.Client
 	Now            time.Time
-	UntrustedClock *view.UntrustedClock // nil unless the clock is in doubt
+	UntrustedClock *view.UntrustedClock // nil unless the system clock has jumped
 	Home           view.District        // the user's district
-	Cal            *calendar.Calendar   // of Home
-	Missing        view.Missing         // the districts that the page lacks
-	Damaged        []view.DamagedCase   // the cases that the page lacks; see NoteDamaged
-	// Withheld, if not nil, is why the posted form is shown again instead of being executed.
+	Cal            *calendar.Calendar   // the calendar of Home
+	Missing        view.Missing         // the districts that could not be read
+	Damaged        []view.DamagedCase   // the corrupt cases that the page omits; see NoteDamaged
+	// Withheld, if not nil, means that the handler must show the submitted form again instead of executing it. The
+	// error says why, for example that the session had expired.
 	Withheld error
 }
 
-// NewRequest returns a request without a user. For a page that needs one, set User and call [Request.Load].
+// NewRequest returns a Request with no user. For a page that needs a sign-in, set User and call [Request.Load].
 func (s *Server) NewRequest(w http.ResponseWriter, r *http.Request) *Request {
 	return &Request{Server: s, W: w, R: r.WithContext(signin.BeginRequest(r.Context())), Lang: web.PageLanguage(r)}
 }
 
-// Load reads what every signed-in page needs.
+// Load sets the fields that every signed-in page needs: Client, Now, UntrustedClock, Home and Cal. User must already be
+// set.
 func (req *Request) Load() (err error) {
 	req.Client = req.Engine.As(req.User).InLanguage(req.Lang)
 
@@ -61,25 +64,30 @@ func (req *Request) Load() (err error) {
 // Ctx returns the context of the request.
 func (req *Request) Ctx() context.Context { return req.R.Context() }
 
-// Tr formats a message in the language of the page.
+// Tr translates msg into the user's language, and formats it with args.
 func (req *Request) Tr(msg i18n.Msg, args ...any) string { return Tr(req.Lang, msg, args...) }
 
-// Render responds with a page. Nothing is sent if the template fails.
+// Render executes the named template with model, and sends the result as the response. Nothing is sent if the template
+// fails.
 func (req *Request) Render(status int, name string, model any) error {
 	return req.Templates.Respond(req.W, req.R, status, name, req.Lang, model)
 }
 
-// Redirect sends the browser to another page. It returns nil, so that a handler can end with it.
+// Redirect sends the browser to another URL with 303 See Other. It always returns nil, so that a handler can end with
+// return req.Redirect(url).
 func (req *Request) Redirect(to string) error {
 	http.Redirect(req.W, req.R, to, http.StatusSeeOther)
 	return nil
 }
 
-// AboutTwelveDays is the lifetime of a cookie, in seconds.
+// AboutTwelveDays is a lifetime for cookies, in seconds.
 const AboutTwelveDays = 1 << 20
 
-// NoteDamaged adds to the damaged cases that the page lacks. Several queries of a page may meet the same case. Those
-// without a number cannot be told apart, so a district gets as many of them as any one query has met.
+// NoteDamaged records in req.Damaged that a query had to skip some corrupt cases, so that the page can warn about them.
+// It avoids duplicates, because several queries for one page may skip the same case.
+//
+// A confidential case is reported without its number, so several such cases in one district look identical. If one
+// query reports two of them and another reports three, req.Damaged ends up with three.
 func (req *Request) NoteDamaged(damaged []view.DamagedCase) {
 	unmatched := slices.Clone(req.Damaged)
 	for _, c := range damaged {

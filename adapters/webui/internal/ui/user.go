@@ -8,36 +8,41 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// MayWriteProcedures reports whether the user is offered the editor and the import.
+// MayWriteProcedures reports whether to offer the user the pages for editing and importing procedures. In a district
+// that gets its procedures from its province, only users who may publish procedures get these pages.
 func (req *Request) MayWriteProcedures() bool {
 	return !req.Home.IsMember || req.Can(auth.OpProcedurePublish, "")
 }
 
-// Heads reports whether the user heads a unit of their own district.
+// Heads reports whether the user is the head of unit, which must belong to the user's own district.
 func (req *Request) Heads(unit view.Unit) bool { return Deref(unit.Head) == req.User.Officer }
 
-// Leads reports whether to offer the user the reassignment of an officer's cases.
+// Leads reports whether to offer the user a link for reassigning an officer's cases. The user must head some unit, and
+// be allowed to see that officer's worklist.
 func (req *Request) Leads(officer string) bool {
 	return slices.ContainsFunc(req.Home.Units, req.Heads) && req.Client.Can(req.Ctx(), auth.OpWorkList, officer) == nil
 }
 
-// OutsideUnit holds the cases of bodies that do not work in this database, such as the land registry. It is
-// part of no other unit, so their time is charged to none of the ward's offices. An officer enters their answers. An
-// office that only gets steps or opinions needs no such unit, because it can stay unbound.
+// OutsideUnit is the ID of a special unit that stands in for outside bodies, such as the land registry. Those bodies do
+// not use this system, so one of the district's officers enters their answers. The unit has no parent, so that their
+// delays are not charged to any of the district's own offices.
 const OutsideUnit = "outside"
 
-// Can reports whether to offer the user a link to an operation in a district, or in all for "".
+// Can reports whether the user may perform op in a district, or in all districts if district is "". Pages use it to
+// decide which links to show. Any error counts as false.
 func (req *Request) Can(op auth.Operation, district string) bool {
 	return req.Client.InDistrict(district).Can(req.Ctx(), op, "") == nil
 }
 
-// CanReceive reports whether the user may open cases of some procedure.
+// CanReceive reports whether the user may open cases for at least one of their district's procedures.
 func (req *Request) CanReceive() bool {
 	return slices.ContainsFunc(req.Home.Procedures, func(p view.DistrictProcedure) bool { return p.MayOpen })
 }
 
-// Ward returns the district whose cases concern the user first: their own or, for someone
-// of a city's offices, which run no procedures, the first one in their care.
+// Ward returns the default district for a page about cases. That is the user's own district, if it runs any procedure.
+//
+// A supervising office may run no procedures, and so have no cases. Ward then searches the districts that the user may
+// see, and returns the first that runs a procedure. If none does, it returns the user's own.
 func (req *Request) Ward() (view.District, error) {
 	if len(req.Home.Procedures) > 0 {
 		return req.Home, nil
@@ -49,7 +54,9 @@ func (req *Request) Ward() (view.District, error) {
 	return req.Home, err
 }
 
-// ReceivedFor returns the district of a case if another district's desk took it in, and otherwise "".
+// ReceivedFor returns the ID of the district on whose behalf a case was received. A front desk can take in an
+// application for another district, and the case then belongs to that other district. The result is "" if the case's
+// own district received it.
 func ReceivedFor(c *view.Case) string {
 	if c.TakenInBy == "" {
 		return ""
@@ -57,7 +64,8 @@ func ReceivedFor(c *view.Case) string {
 	return c.District
 }
 
-// IsElsewhere reports whether a district, unless it is "", is outside the user's lineage.
+// IsElsewhere reports whether a district is other than the user's own. It returns false for "". After a merger, one
+// district takes over the cases of another, so those two districts count as the same.
 func (req *Request) IsElsewhere(district string) bool {
 	home := &req.Home
 	if district == "" || district == home.District {
@@ -66,7 +74,11 @@ func (req *Request) IsElsewhere(district string) bool {
 	return district != home.ContinuedBy && !slices.Contains(home.Continues, district)
 }
 
-// ActorIn returns the user as the journal of a case names them.
+// ActorIn returns the ID under which the user appears in a case's journal, for comparison with an entry's actor. For a
+// case of the user's own district, this is the user's officer ID.
+//
+// A front desk can also receive a case on behalf of another district, to which the case then belongs. That case's
+// journal names the user as "DISTRICT:OFFICER", where DISTRICT is the user's district.
 func (req *Request) ActorIn(c *view.Case) string {
 	if req.IsElsewhere(ReceivedFor(c)) {
 		return req.User.District + ":" + req.User.Officer
@@ -74,7 +86,8 @@ func (req *Request) ActorIn(c *view.Case) string {
 	return req.User.Officer
 }
 
-// HasRole reports whether an officer's post in a unit has a role or, for one written rank@body, its rank.
+// HasRole reports whether an officer has a role in the given unit. A role can combine a rank with an office, as in
+// "head@tax" for the head of the tax office. For such a role, it is enough that the officer has the rank.
 func HasRole(unit *view.Unit, officer, role string) bool {
 	post := organisation.Officer{Roles: unit.Officers[officer]}
 	return post.HasRole(role)
