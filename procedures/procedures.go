@@ -1,12 +1,11 @@
-// Package procedures embeds the data that ships with motcua: the catalogue of procedures,
-// examples, sample districts, calendars and skeletons for new files, the reference
-// of the language, and its JSON Schema for editors.
+// Package procedures provides the data files that are built into motcua: ready-made procedures, sample districts,
+// working calendars, and starter files for writing your own. It also holds the reference manual and the JSON Schema of
+// the procedure language. The motcua commands and the web pages use it, and so can a program that embeds the engine.
 //
-// It holds no rules. Procedures and districts are returned as bytes for package source to
-// read; [Calendar] returns a parsed value.
+// Procedures and districts are returned as YAML, which package source parses. [Calendar] returns a parsed value.
 //
 //	b, err := procedures.Load("certified-copy")
-//	machine, _, faults := source.Procedure("certified-copy.yaml", b, procedures.Load)
+//	machine, _, diagnostics := source.Procedure("certified-copy.yaml", b, procedures.Load)
 //
 // The API of this package may change in any release.
 package procedures
@@ -26,7 +25,7 @@ import (
 //go:embed LANGUAGE.md procedure.schema.json
 var files embed.FS
 
-// collection is one kind of shipped file.
+// collection is a folder of embedded YAML files of one kind, such as calendars.
 type collection struct {
 	what   i18n.Text
 	folder string
@@ -40,9 +39,9 @@ var (
 	calendars = collection{i18n.T("calendar"), "calendars"}
 )
 
-// names returns the names in the collection, sorted.
+// names returns the sorted names of the collection's files, without the ".yaml" extension.
 func (c collection) names() []string {
-	entries, _ := files.ReadDir(c.folder) // embedded: cannot fail
+	entries, _ := files.ReadDir(c.folder) // cannot fail, because the folder is embedded
 	var list []string
 	for _, e := range entries {
 		if name, ok := strings.CutSuffix(e.Name(), ".yaml"); ok {
@@ -62,26 +61,28 @@ func (c collection) load(name string) ([]byte, error) {
 	return nil, &UnknownError{What: c.what, Name: name, Have: c.names()}
 }
 
-// UnknownError reports a name that is not among the shipped files.
+// UnknownError is returned when no built-in procedure, district or calendar has the requested name.
 type UnknownError struct {
-	What i18n.Text // the kind of file
+	What i18n.Text // the kind of file, such as "calendar"
 	Name string
-	Have []string // the names that exist, sorted
+	Have []string // the available names, sorted
 }
 
 func (e *UnknownError) Error() string { return e.Text().EN }
 
-// Text returns the message in both languages, with the names that exist.
+// Text returns the error message in Vietnamese and English. The message lists the available names.
 func (e *UnknownError) Text() i18n.Text {
 	return i18n.T("no %s %q; available: %s", e.What, e.Name, strings.Join(e.Have, ", "))
 }
 
-// Names returns the names of the procedures in the catalogue, sorted.
+// Names returns the sorted names of the built-in procedures. It omits the examples and retired procedures, which [Load]
+// also accepts.
 func Names() []string { return catalogue.names() }
 
-// Load returns the file of a shipped procedure: one of the catalogue; an example, which no
-// Vietnamese district runs; or one that has left the catalogue, which older files may still name.
-// The caller owns the bytes. The error is an *UnknownError.
+// Load returns the YAML file of the named built-in procedure, or an [*UnknownError]. The caller may modify the bytes.
+//
+// Load also accepts some procedures that [Names] does not list. These are examples that only illustrate a feature, and
+// retired procedures that older files may still refer to.
 func Load(name string) ([]byte, error) {
 	for _, unlisted := range []collection{examples, retired} {
 		if b, err := unlisted.load(name); err == nil {
@@ -94,21 +95,25 @@ func Load(name string) ([]byte, error) {
 // Districts returns the names of the sample districts, sorted.
 func Districts() []string { return districts.names() }
 
-// CityOffices is the sample district of the offices that audit and administer all the others.
-// It runs no procedures.
+// CityOffices is the name of the sample district whose offices audit and administer all the other sample districts. It
+// runs no procedures.
 const CityOffices = "thanh-pho"
 
-// Wards returns the names of the sample districts other than [CityOffices], sorted.
+// Wards returns the sorted names of the sample districts that run procedures, which is all of them except
+// [CityOffices].
 func Wards() []string {
 	return slices.DeleteFunc(Districts(), func(name string) bool { return name == CityOffices })
 }
 
-// District returns the file of a sample district. The error is an
-// *UnknownError.
+// District returns the YAML file of the named sample district, or an [*UnknownError].
 func District(name string) ([]byte, error) { return districts.load(name) }
 
-// Calendar returns a shipped calendar: a version of Viet Nam's national calendar, "england" for
-// England and Wales, or plain weekdays for imported event logs. The error is an *UnknownError.
+// Calendar returns the named built-in calendar of office hours and holidays, or an [*UnknownError]. The names are:
+//
+//   - "vietnam": Viet Nam's national calendar
+//   - "vietnam-2026-swap": the same, with a proposed swap of two days in November 2026
+//   - "england": England and Wales
+//   - "weekdays": Monday to Friday without holidays, for imported event logs and tests
 func Calendar(name string) (*calendar.Calendar, error) {
 	if c, ok := parsed.Load(name); ok {
 		return c.(*calendar.Calendar), nil
@@ -125,17 +130,17 @@ func Calendar(name string) (*calendar.Calendar, error) {
 	return c, nil
 }
 
-// parsed caches calendars by name. They are immutable.
+// parsed caches the results of [Calendar] by name. Calendars are immutable, so callers can share them.
 var parsed sync.Map
 
-// Schema returns the JSON Schema of procedure files. The caller owns the bytes.
+// Schema returns the JSON Schema for procedure files, for use in editors. The caller may modify the bytes.
 func Schema() []byte {
-	b, _ := files.ReadFile("procedure.schema.json") // embedded: cannot fail
+	b, _ := files.ReadFile("procedure.schema.json") // cannot fail, because the file is embedded
 	return b
 }
 
-// Reference returns the reference of the procedure language, which is the file LANGUAGE.md, in English Markdown.
+// Reference returns LANGUAGE.md, the English reference manual for writing procedure files, as Markdown.
 func Reference() string {
-	b, _ := files.ReadFile("LANGUAGE.md") // embedded: cannot fail
+	b, _ := files.ReadFile("LANGUAGE.md") // cannot fail, because the file is embedded
 	return string(b)
 }

@@ -15,24 +15,31 @@ import (
 	"github.com/motcua/motcua/procedures/internal/lunar"
 )
 
-// skeleton fills in the template of a kind of file. replacements are pairs of placeholder and
-// value.
+// skeleton returns the embedded starter file of the given kind, such as "calendar", in language l. It replaces the
+// placeholder NAME with name. The replacements list further placeholders and their values in pairs, as for
+// [strings.NewReplacer].
 func skeleton(kind, name string, l i18n.Lang, replacements ...string) []byte {
-	language := i18n.Text{VI: "vi", EN: "en"}.In(l)                        // part of a path, so no catalogue may change it
-	b, _ := files.ReadFile("skeletons/" + kind + "." + language + ".yaml") // embedded: cannot fail
+	// Do not use i18n.T, because the result is part of a file name and must not be translated.
+	language := i18n.Text{VI: "vi", EN: "en"}.In(l)
+	b, _ := files.ReadFile("skeletons/" + kind + "." + language + ".yaml") // cannot fail, because the file is embedded
 	return []byte(strings.NewReplacer(append(replacements, "NAME", name)...).Replace(string(b)))
 }
 
-// Skeleton returns a commented procedure file in the short form to start from, which has no errors or warnings.
-// Its comments are in one language and its texts in both.
+// Skeleton returns a starter YAML file for a new procedure with the given name. The file uses the short form, which
+// lists steps instead of states and transitions. It compiles without errors or warnings. Its comments are in language
+// l, and its titles are in both Vietnamese and English.
 func Skeleton(name string, l i18n.Lang) []byte { return skeleton("procedure", name, l) }
 
-// PlainSkeleton is [Skeleton] for another country: in English, and without the template of Vietnamese law.
+// PlainSkeleton is like [Skeleton], but for use outside Viet Nam. The file is in English, and lists its own states
+// instead of using the template that implements Vietnamese law.
 func PlainSkeleton(name string) []byte { return skeleton("plain-procedure", name, i18n.EN) }
 
-// CalendarSkeleton returns a commented calendar for the year first and the next. It has the
-// national days off or, for a year beyond the national calendar, those that the law and the
-// lunar calendar make likely. If neither covers a year, the error is a *calendar.RangeError.
+// CalendarSkeleton returns a starter YAML file for a Vietnamese working calendar with the given name. The file's
+// comments are in the given language. The calendar covers two years: if first is 2027, it covers 2027 and 2028.
+//
+// The days off are copied from the built-in national calendar. If that calendar does not cover a year, they are
+// predicted from the law and the lunar calendar, and marked as provisional. If they cannot be predicted either, the
+// error is a *calendar.RangeError.
 func CalendarSkeleton(name string, lang i18n.Lang, first int) ([]byte, error) {
 	national, err := Calendar("vietnam")
 	if err != nil {
@@ -45,7 +52,7 @@ func CalendarSkeleton(name string, lang i18n.Lang, first int) ([]byte, error) {
 	for year := first; year <= first+1; year++ {
 		days, err := national.Year(year)
 		if err != nil {
-			// The national calendar does not cover the year. If no proposal does either, its error is the one returned.
+			// The national calendar does not cover the year, so predict the days off.
 			proposed, ok := lunar.Propose(year)
 			if !ok {
 				return nil, err
@@ -58,13 +65,13 @@ func CalendarSkeleton(name string, lang i18n.Lang, first int) ([]byte, error) {
 		for _, w := range days.Worked {
 			fmt.Fprintf(&worked, "  - {date: %q, for: %q, title: %s | %s}\n", w.Date, w.For, w.Title.VI, w.Title.EN)
 		}
-		// The days off of such a year await the Government's decision, and the new calendar says so too.
+		// The Government has not decided this year's days off yet, so mark the year as provisional in the new file too.
 		if days.Provisional {
 			undecided = append(undecided, strconv.Itoa(year))
 		}
 	}
 
-	// In YAML a key without items is null, so an empty list of worked days is written out.
+	// Write an empty list of worked days as [], because in YAML a key without items is null.
 	emptyList := ""
 	if worked.Len() == 0 {
 		emptyList = " []"
@@ -79,7 +86,8 @@ func CalendarSkeleton(name string, lang i18n.Lang, first int) ([]byte, error) {
 	), nil
 }
 
-// formatClosures returns the items of a YAML list. Consecutive days with one title become one item.
+// formatClosures formats days off as the items of a YAML list, for a calendar file. Consecutive days with the same
+// title are merged into one item with a date range.
 func formatClosures(closures []calendar.Closure) string {
 	var text strings.Builder
 	for len(closures) > 0 {
@@ -99,8 +107,12 @@ func formatClosures(closures []calendar.Closure) string {
 	return text.String()
 }
 
-// ZonedCalendarSkeleton is [CalendarSkeleton] for any country: a calendar of ten years in an IANA time
-// zone, whose holidays are left to fill in. The error is a *source.Error if there is no such zone.
+// ZonedCalendarSkeleton returns a starter YAML file for a working calendar in any country. The file's comments are in
+// the given language. The calendar covers ten years: if first is 2027, it covers 2027 to 2036. The user must fill in
+// the holidays.
+//
+// The zone parameter is an IANA time zone, such as "Europe/Paris". If there is no such zone, the error is a
+// *source.Error.
 func ZonedCalendarSkeleton(name string, l i18n.Lang, first int, zone string) ([]byte, error) {
 	last := first + 9
 	var undecided []string
@@ -113,12 +125,14 @@ func ZonedCalendarSkeleton(name string, l i18n.Lang, first int, zone string) ([]
 	return b, err
 }
 
-// DistrictSkeleton returns the commented file of a small district that uses the named calendar and
-// runs the given procedures, or certified copies if none are given. Each role is bound to the unit
-// that its name suggests, so the file loads without changes.
+// DistrictSkeleton returns a starter YAML file for a small district, with comments in language l. The district uses the
+// named calendar. It runs the given procedures, or the built-in procedure "certified-copy" if none are given.
+//
+// Each role in those procedures is assigned to a unit that is guessed from the role's name, so the file loads without
+// changes.
 func DistrictSkeleton(name string, l i18n.Lang, calendar string, runs ...*procedure.Definition) []byte {
 	if len(runs) == 0 {
-		b, _ := Load("certified-copy") // embedded: cannot fail
+		b, _ := Load("certified-copy") // cannot fail, because the file is embedded
 		runs = append(runs, source.Read(b).Definition)
 	}
 
@@ -126,26 +140,34 @@ func DistrictSkeleton(name string, l i18n.Lang, calendar string, runs ...*proced
 	return skeleton("district", name, l, replacements...)
 }
 
-// PlainDistrictSkeleton is [DistrictSkeleton] for another country, in English. It needs a procedure to run.
+// PlainDistrictSkeleton returns a starter YAML file, in English, for a small district outside Viet Nam. The district
+// uses the named calendar and runs the given procedures. Unlike [DistrictSkeleton], it has no default procedure, so the
+// caller must pass at least one.
 func PlainDistrictSkeleton(name, calendar string, runs ...*procedure.Definition) []byte {
 	replacements := append(staffing("reception", "management", "casework", runs), "CALENDAR", calendar)
 	return skeleton("plain-district", name, i18n.EN, replacements...)
 }
 
-// The names that suggest a role of the desk, and one of the leaders. Any other is the office's.
+// These patterns guess from a role's name whether the role belongs to the front desk or to the management. Any other
+// role goes to the back office.
 var (
 	deskRole   = regexp.MustCompile(`one_stop|desk|reception|intake`)
 	leaderRole = regexp.MustCompile(`sign|decid|leader|chair|manager`)
 )
 
-// staffing returns the replacements that bind the roles of some procedures to three units.
+// staffing generates the parts of a starter district file that depend on the district's procedures: the list of
+// procedures, and which unit fills each of their roles. It returns pairs of placeholder and text, to be substituted
+// into the file's template.
+//
+// The desk, leaders and office parameters are the IDs of the district's three units. The unit for a role is guessed
+// from the role's name. For example, "intake" goes to the desk, "signer" to the leaders, and "inspector" to the office.
 func staffing(desk, leaders, office string, runs []*procedure.Definition) []string {
-	roles := map[string][]string{} // by unit
-	units := map[string][]string{} // by role or body
-	var names []string             // the keys of units, in order
+	roles := map[string][]string{} // the roles of each unit's staff
+	units := map[string][]string{} // the units for each role or department
+	var names []string             // the keys of units, in order of first use
 	var listed strings.Builder
 	for _, definition := range runs {
-		// runs may hold several versions of a procedure, but a district lists it once, so only the highest counts.
+		// A district lists each procedure only once, so skip all but the highest version.
 		isNewer := func(other *procedure.Definition) bool {
 			return other.Name == definition.Name && other.Version > definition.Version
 		}
@@ -155,7 +177,7 @@ func staffing(desk, leaders, office string, runs []*procedure.Definition) []stri
 		fmt.Fprintf(&listed, "  %s: {}\n", definition.Name)
 
 		for _, role := range definition.HomeRoles() {
-			// A procedure does not say which unit has a role, so it is guessed from the name for the user to correct.
+			// A procedure does not say which unit has a role. Guess from the name, and let the user correct it.
 			unit := office
 			if deskRole.MatchString(role.Name) {
 				unit = desk
@@ -163,9 +185,11 @@ func staffing(desk, leaders, office string, runs []*procedure.Definition) []stri
 				unit = leaders
 			}
 
-			// For a role rank@body, the unit's staff get the rank, and the body is bound to the unit. A plain role is
-			// both given and bound under its own name. Procedures share roles, so repeats are skipped. A body gets
-			// several units if its ranks suggest different ones, as signer@land and clerk@land do.
+			// A role such as "signer@land" has a rank ("signer") and a department ("land"). The unit's staff get the
+			// rank, and the department is mapped to the unit. A role without "@" uses its whole name for both.
+			//
+			// Several procedures may use the same role, so skip repeats. One department can map to several units, as
+			// "land" does for "signer@land" and "clerk@land".
 			rank, body := procedure.SplitRole(role.Name)
 			if !slices.Contains(roles[unit], rank) {
 				roles[unit] = append(roles[unit], rank)

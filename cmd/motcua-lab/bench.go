@@ -52,7 +52,8 @@ func benchCmd(app *cli.App) *cobra.Command {
 	return cmd
 }
 
-// benchFlags holds the flags of `motcua-lab bench`. Most set an option directly, and resolve converts the others.
+// benchFlags holds the flags of `motcua-lab bench`. Most flags set a field of Options directly. The resolve method
+// converts the other flags.
 type benchFlags struct {
 	bench.Options
 	storeList, districtList, callerList string // comma-separated
@@ -82,8 +83,8 @@ func (b *benchFlags) declare(flags cli.Flags) {
 	flags.Add(&b.callerList, "--callers N,...", "Measure with these numbers of concurrent callers")
 	flags.Add(&b.Time, "--time DURATION", "Run each measurement for this long in each round")
 	flags.Range(&b.Rounds, 1, cli.Unlimited, "--rounds N", "Run N rounds")
-	// A caller spins until it finds a case that no other is moving, and 512 cases are twice the 256 callers that
-	// prepare the load.
+	// Each concurrent caller spins until it finds a case that no other caller is using. The set-up runs 256 callers, so
+	// require twice as many cases.
 	flags.Range(&b.Cases, 512, cli.Unlimited, "--cases N", "Spread the transitions over N cases")
 	flags.Range(&b.History, 0, cli.Unlimited, "--history N", "Before measuring, fill the database with N journal entries of closed cases")
 
@@ -91,8 +92,8 @@ func (b *benchFlags) declare(flags cli.Flags) {
 	flags.Range(&b.Wards, 0, cli.Unlimited, "--wards N", "Measure the first requests and the memory of motcua serve with N wards")
 	flags.Add(&b.Program, "--program FILE", "With --city, --wards or --years, run this motcua executable as the server")
 
-	// A district has 9,999 case numbers a day. At 20 entries a case, the upper bound takes 9,000 of them, and leaves
-	// enough for the 600 cases that the measurement of the seal adds.
+	// A district can issue 9,999 case numbers a day. At 20 entries per case, the maximum uses 9,000 numbers. That
+	// leaves enough for the 600 cases that the checkpoint benchmark adds.
 	flags.Range(&b.Audit, 400, 180_000, "--audit N", "Measure only the time to audit a ward with N entries, and to make its checkpoint")
 	flags.Range(&b.Checkpointed, 0, cli.Unlimited, "--checkpointed N", "With --audit, lengthen the log to N entries before the checkpoint is made")
 	flags.Add(&b.Subscriber, "--subscriber", "Measure only how much a subscriber slows transitions, and how soon its handler is called")
@@ -101,27 +102,28 @@ func (b *benchFlags) declare(flags cli.Flags) {
 	flags.Range(&b.Pending, 100, cli.Unlimited, "--pending N", "With --timers, keep N cases waiting for a distant deadline")
 	flags.Range(&b.Storm, 100, cli.Unlimited, "--storm N", "With --timers, make N cases fall due at the same instant")
 
-	// The last week is the one measured, and at least one before it must fill the city with open cases.
+	// Require two weeks: the last week is measured, and an earlier week must fill the city with open cases.
 	flags.Range(&b.Life, 2, 52, "--life N", "Measure only the cost of a case from opening to end, and of an audit, in a sample city of N weeks on PostgreSQL")
-	// The history ends in 2026, and must not reach back before 2020, when the calendar begins.
+	// The simulated history ends in 2026, and the calendar begins in 2020.
 	flags.Range(&b.Years, 1, 6, "--years N", "Only compare motcua serve on a ward with N years of history and a ward with three months (PostgreSQL, 5,000 cases a year)")
 }
 
-// resolve completes b.Options: it parses the lists, and applies the defaults that depend on other flags. given reports
-// whether a flag is on the command line.
+// resolve fills in the rest of b.Options after the command line has been parsed. It parses the comma-separated lists,
+// and applies the defaults that depend on other flags. The given function reports whether a flag was on the command
+// line.
 func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err error) {
 	if b.City > 0 && !given("callers") {
-		b.callerList = "4" // callers never pause, so four exceed the load of a city
+		b.callerList = "4" // callers never pause, so four already produce more load than a real city
 	}
 	if b.Years > 0 && given("db") {
 		return cli.BadInput("--years starts two databases of its own; leave out --db")
 	}
 	if b.Years > 0 && !given("cases") {
-		b.Cases = 5000 // with --years, Cases is the number for each year, and the flag's help states this one
+		b.Cases = 5000 // with --years, Cases is per year, and the help for --years promises this number
 	}
 
-	// These benchmarks replace the comparison with the ceiling, which needs Districts. Giving --districts brings it
-	// back, except that bench.Run ignores Districts with --years or --life.
+	// The default throughput benchmark runs only if b.Districts is filled in. Leave it empty if the user chose another
+	// benchmark, unless --districts asks for both. (With --years or --life, bench.Run ignores it anyway.)
 	hasOtherBenchmark := b.startsServer() || b.Audit != 0 || b.Subscriber
 	if !hasOtherBenchmark || given("districts") {
 		if b.Districts, err = parseNumbers("--districts", b.districtList, 1, 1000); err != nil {
@@ -135,17 +137,19 @@ func (b *benchFlags) resolve(app *cli.App, given func(flag string) bool) (err er
 		return err
 	}
 
-	// Without the flag, app.DB is MOTCUA_DB or motcua.db, which the user has not asked to have filled with test data.
+	// Use app.DB only if --db is explicit. Otherwise it is MOTCUA_DB or motcua.db, which must not be filled with test
+	// data.
 	if given("db") {
 		b.URL = app.DB
 	}
 	if !b.withTimers {
-		b.Pending = 0 // which turns the timer benchmark off
+		b.Pending = 0 // turns the timer benchmark off
 	}
 	return nil
 }
 
-// check refuses the options that the ranges of the flags let through.
+// check validates --time and --city, whose limits are not simple ranges. A city needs at least 120 past cases, one for
+// each of its districts. If a benchmark needs the motcua program, check also verifies that the program exists.
 func (b *benchFlags) check() error {
 	isCityTooSmall := b.City != 0 && b.City < 120
 	if b.Time < 10*time.Millisecond || isCityTooSmall {
@@ -163,7 +167,8 @@ func (b *benchFlags) check() error {
 // startsServer reports whether a selected benchmark runs `motcua serve`.
 func (b *benchFlags) startsServer() bool { return b.City > 0 || b.Wards > 0 || b.Years > 0 }
 
-// parseNumbers parses the comma-separated numbers of a flag.
+// parseNumbers parses list, a comma-separated list of integers such as "1,20,200". Each integer must be between least
+// and most, inclusive. The flag's name is used only in the error message.
 func parseNumbers(flag, list string, least, most int) (all []int, err error) {
 	errInvalid := cli.BadInput("%s must be a comma-separated list of numbers from %d to %d, not %q",
 		flag, least, most, list)
@@ -181,7 +186,11 @@ func parseNumbers(flag, list string, least, most int) (all []int, err error) {
 	return all, nil
 }
 
-// parseStores returns the stores to measure. The booleans tell whether --store and --db were given.
+// parseStores returns the kinds of database to benchmark, "sqlite" or "postgres". The list parameter is the
+// comma-separated value of --store. The hasStore and hasDB parameters report whether --store and --db were on the
+// command line.
+//
+// If --db is given, it must be a PostgreSQL URL, and the default is then "postgres" alone.
 func parseStores(a *cli.App, hasStore, hasDB bool, list string) (all []string, err error) {
 	if hasDB && !cli.IsPostgres(a.DB) {
 		return nil, cli.BadInput("--db must be a postgres:// URL; bench measures SQLite in a temporary file")

@@ -1,13 +1,16 @@
-// Command motcua-lab measures motcua, for its developers. The verb simulate runs cities with planted misconduct and
-// scores how much of it is found. The verb bench compares the engine's speed with the database's own ceiling.
+// Command motcua-lab is a tool for motcua's developers that measures the engine's accuracy and speed.
+//
+// The simulate subcommand simulates a city in which some officers misbehave, for example by passing cases back and
+// forth. It then scores how much of that misconduct the engine detects. The bench subcommand compares the engine's
+// throughput with that of the bare database.
 //
 //	motcua-lab simulate --score
 //	motcua-lab bench --store postgres
 //	motcua-lab bench --city 6000000 --program ./motcua
 //
-// It has the global flags and exit statuses of motcua.
+// motcua-lab has the same global flags and exit statuses as motcua.
 //
-// The measured figures are in cmd/motcua/docs/reference/performance.md.
+// Benchmark results are published in cmd/motcua/docs/reference/performance.md.
 package main
 
 import (

@@ -8,42 +8,48 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// caseFinding is a finding with its case. The case is "" for a finding about an office.
+// caseFinding is a finding (suspected misconduct that the engine reported) together with its district and case. Case is
+// "" if the finding is about a pattern across many cases of one office.
 type caseFinding struct {
 	District string `json:"district"`
 	Case     string `json:"case"`
-	// Cases are the cases that a finding about an office cites.
+	// Cases lists the cases that a finding about an office gives as evidence.
 	Cases []string `json:"cases,omitempty"`
 	view.Finding
 }
 
-// indicatorScore compares the findings of an indicator with the labels of a simulation.
+// indicatorScore says how accurate one indicator (a rule that detects misconduct) was in a simulation. It compares the
+// indicator's findings with the labels, which are the simulator's record of what really happened.
 type indicatorScore struct {
 	Indicator string `json:"indicator"`
-	// Planted counts the labels of misconduct, and Controls those of lawful look-alikes.
+	// Planted is the number of labels that record misconduct. Controls is the number that record lawful behaviour which
+	// resembles misconduct.
 	Planted  int `json:"planted"`
 	Controls int `json:"twins"`
-	// Ambiguous counts the labels that count neither way.
+	// Ambiguous is the number of labels that may or may not be misconduct. They affect neither Precision nor Recall.
 	Ambiguous int `json:"doubtful"`
-	// Found is the sum of true and false positives.
+	// Found is TruePositives + FalsePositives.
 	Found          int `json:"found"`
 	TruePositives  int `json:"true_positives"`
 	FalsePositives int `json:"false_positives"`
 	FalseNegatives int `json:"false_negatives"`
-	// Precision is null if nothing was found, and Recall if nothing was planted.
+	// Precision is TruePositives / Found, and Recall is TruePositives / Planted. Each is null if its divisor is zero.
 	Precision *float64 `json:"precision"`
 	Recall    *float64 `json:"recall"`
 }
 
-// scorecard holds the scores of several indicators and the mistakes behind them.
+// scorecard holds the accuracy of several indicators (rules that detect misconduct) in a simulation, and lists their
+// mistakes.
 type scorecard struct {
-	scores []indicatorScore // in the order of the indicators
-	// missed is misconduct that was not found; wrong are findings without misconduct.
+	scores []indicatorScore // one for each indicator, in the order in which they were scored
+	// missed lists the misconduct that no indicator reported (false negatives). wrong lists the findings that match no
+	// misconduct (false positives).
 	missed []city.Label
 	wrong  []caseFinding
 }
 
-// scoreFindings compares findings with labels. Ambiguous labels count neither way.
+// scoreFindings scores each of the named indicators (rules that detect misconduct). It compares the findings that the
+// engine reported with the labels, which are the simulator's record of what really happened.
 func scoreFindings(indicators []string, labels []city.Label, found []caseFinding) (card scorecard) {
 	for _, id := range indicators {
 		card.scoreIndicator(id, labels, found)
@@ -51,7 +57,12 @@ func scoreFindings(indicators []string, labels []city.Label, found []caseFinding
 	return card
 }
 
-// scoreIndicator appends the score of one indicator, and the mistakes behind it.
+// scoreIndicator scores one indicator (a rule that detects misconduct), and appends the score and the indicator's
+// mistakes to v. It compares the findings that the engine reported with the labels, which are the simulator's record of
+// what really happened.
+//
+// Misconduct that no finding matches is a false negative. A finding that matches no label is a false positive, unless
+// it reports a pattern that arose by chance.
 func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseFinding) {
 	score := indicatorScore{Indicator: id}
 	isMatched := make([]bool, len(found))
@@ -70,7 +81,7 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 		}
 
 		switch {
-		case countsFor(label, found) != id: // the other indicator of the label counts it
+		case countsFor(label, found) != id: // the label is counted in the score of its other indicator
 		case label.Control:
 			score.Controls++
 		case label.Ambiguous != "":
@@ -85,8 +96,8 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 		}
 	}
 
-	// A finding is not wrong if it matches a label, even an ambiguous one, or if it is about a habit of an office and
-	// isCoincidence explains it. A control excuses no finding, because nothing matches it.
+	// Count the false positives. A finding is excused if it matches any label, even an ambiguous label, or if
+	// isCoincidence explains it. A control (a label for lawful behaviour) never matches, so it excuses nothing.
 	for j := range found {
 		if found[j].Indicator == id && !isMatched[j] && !isCoincidence(&found[j], labels) {
 			score.FalsePositives++
@@ -98,13 +109,16 @@ func (v *scorecard) scoreIndicator(id string, labels []city.Label, found []caseF
 	v.scores = append(v.scores, score)
 }
 
-// isLabelFor reports whether an indicator is that of a label, or its alternative.
+// isLabelFor reports whether the indicator with the given id is one of the two that may report the behaviour in label.
 func isLabelFor(label *city.Label, id string) bool {
 	return id == label.Indicator || id == label.Alternative
 }
 
-// countsFor returns the one indicator in whose score a label counts: its alternative if that found it, and otherwise
-// its own. So no indicator is credited with the finding of another, and what neither finds is one miss.
+// countsFor returns the ID of the indicator (detection rule) that gets the credit or the blame for a label. A label is
+// the simulator's record of an act, such as misconduct.
+//
+// Some acts may be reported by either of two indicators, but each act must be scored only once. The result is
+// label.Alternative if that indicator reported the act, and label.Indicator otherwise.
 func countsFor(label *city.Label, found []caseFinding) string {
 	for i := range found {
 		if found[i].Indicator == label.Alternative && matches(label, &found[i]) {
@@ -114,8 +128,12 @@ func countsFor(label *city.Label, found []caseFinding) string {
 	return label.Indicator
 }
 
-// isCoincidence reports whether every case that a finding about an office cites has an ambiguous label for it. Their
-// scripts were drawn independently, but no journal can tell that from a habit.
+// isCoincidence reports whether a finding about an office's pattern of misconduct arose by chance. The simulator picks
+// each case's behaviour independently, so similar cases can pile up in one office. The engine cannot tell that from a
+// real pattern, so the finding is not counted as a false positive.
+//
+// The labels are the simulator's record of what happened in each case. isCoincidence returns true if the finding cites
+// cases as evidence, and the labels confirm the behaviour in every one of them.
 func isCoincidence(f *caseFinding, labels []city.Label) bool {
 	for _, id := range f.Cases {
 		one := caseFinding{Case: id, Finding: f.Finding}
@@ -126,18 +144,20 @@ func isCoincidence(f *caseFinding, labels []city.Label) bool {
 	return len(f.Cases) > 0
 }
 
-// matches reports whether a finding is about the misconduct of a label, which a control never has. The label must be
-// for the finding's indicator and case, their periods must overlap, and the finding must blame one of the label's
-// units. If the label names none, the finding must blame nobody, unless the label is ambiguous.
+// matches reports whether the engine has detected a simulated act of misconduct. The label is the simulator's record of
+// the act, and found is something that the engine reported. They match if they name the same indicator (detection rule)
+// and case, overlap in time, and agree on who is to blame.
+//
+// A label with Control set records lawful behaviour, and never matches.
 func matches(label *city.Label, found *caseFinding) bool {
-	// The label and the finding of an office's habit have no case, so the district must be the same instead.
+	// A label or finding about a whole office has no case, so compare the districts instead.
 	isSameCase := label.Case == found.Case && (label.Case != "" || label.District == found.District)
 	if label.Control || !isLabelFor(label, found.Indicator) || !isSameCase {
 		return false
 	}
 
-	// The period of the finding is extended to include At, the instant at which the finding arose, because the act that
-	// the label covers may lie outside that period. For an overdue limit, the period ends at the due instant.
+	// Extend the finding's period to include At, the time at which the finding arose, because the labelled act may lie
+	// outside From and To. For example, the period of an overdue finding ends at the due time.
 	endsBeforeLabel := found.At.Before(label.From) && found.To.Before(label.From)
 	startsAfterLabel := label.To.Before(found.At) && label.To.Before(found.From)
 	if endsBeforeLabel || startsAfterLabel {
@@ -148,12 +168,12 @@ func matches(label *city.Label, found *caseFinding) bool {
 		return slices.ContainsFunc(found.Parties, func(p finding.Party) bool { return slices.Contains(label.Units, p.Unit) })
 	}
 
-	// An ambiguous label without units excuses the finding whomever that blames. Any other label without units is for
-	// something that no single unit did, so blaming one is wrong.
+	// The label blames no unit. An ambiguous label may or may not be misconduct, so accept any finding for it.
+	// Otherwise no single unit was at fault, and a finding that blames anyone is wrong.
 	return label.Ambiguous != "" || len(found.Parties) == 0
 }
 
-// add adds the scores of another city, for the same indicators.
+// add merges o, the scorecard of another simulation, into v. Both must list the same indicators in the same order.
 func (v *scorecard) add(o scorecard) {
 	for i := range o.scores {
 		v.scores[i].add(&o.scores[i])
@@ -172,13 +192,14 @@ func (s *indicatorScore) add(o *indicatorScore) {
 	s.computeRates()
 }
 
-// computeRates derives Found, Precision and Recall from the counts.
+// computeRates sets Found, Precision and Recall from the other fields.
 func (s *indicatorScore) computeRates() {
 	s.Found = s.TruePositives + s.FalsePositives
 	s.Precision = share(s.TruePositives, s.Found)
 	s.Recall = share(s.TruePositives, s.Planted)
 }
 
+// share returns part / whole, or nil if whole is 0.
 func share(part, whole int) *float64 {
 	if whole == 0 {
 		return nil

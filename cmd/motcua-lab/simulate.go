@@ -15,7 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-// simulate is `motcua-lab simulate`.
+// simulate implements `motcua-lab simulate`, and holds its flags. The command simulates a city in which some officers
+// misbehave, to test how well the engine detects misconduct.
 type simulate struct {
 	a                *cli.App
 	indicatorSet     *finding.IndicatorSet
@@ -52,10 +53,11 @@ func simulateCmd(a *cli.App) *cobra.Command {
 	flags.Add(&sim.score, "--score", "Compare what was planted with what was found")
 	flags.Range(&sim.runs, 1, 1000, "--runs N", "With --score, run N consecutive seeds and add up the results")
 	flags.Add(&sim.labelsFile, "--labels FILE", "Write what was planted to FILE as JSON lines")
-	_ = cmd.RegisterFlagCompletionFunc("only", completeIndicator) // the flag exists and has no completion yet
+	// This cannot fail, because the flag exists and has no completion yet.
+	_ = cmd.RegisterFlagCompletionFunc("only", completeIndicator)
 
 	cmd.RunE = cli.Interruptible(func(cmd *cobra.Command, _ []string) error {
-		// --db has a default, but the city is written to a database only if the user names one.
+		// Write the city to a database only if --db is explicit, because the flag has a default value.
 		sim.keep = cmd.Flags().Changed("db")
 		if err := sim.check(); err != nil {
 			return err
@@ -65,7 +67,8 @@ func simulateCmd(a *cli.App) *cobra.Command {
 	return cmd
 }
 
-// completeIndicator gives the shell the values of --only.
+// completeIndicator provides shell completion for --only. It offers the IDs of the indicators (rules that detect
+// misconduct) that a simulation can score.
 func completeIndicator(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	indicatorSet, err := report.IndicatorSet("")
 	if err != nil {
@@ -74,6 +77,8 @@ func completeIndicator(*cobra.Command, []string, string) ([]string, cobra.ShellC
 	return scorableIndicators(indicatorSet), cobra.ShellCompDirectiveNoFileComp
 }
 
+// check validates the flags. It also loads the default indicators (rules that detect misconduct) into s.indicatorSet,
+// so it must be called before run.
 func (s *simulate) check() (err error) {
 	if s.indicatorSet, err = report.IndicatorSet(""); err != nil {
 		return err
@@ -89,7 +94,7 @@ func (s *simulate) check() (err error) {
 	return nil
 }
 
-// run simulates the cities one after another and prints the sum.
+// run simulates s.runs cities with consecutive random seeds, one after another, and prints their combined results.
 func (s *simulate) run(ctx context.Context) error {
 	var sum outcome
 	bar := s.a.Progress(int64(7*s.weeks*s.runs), s.a.Tr("Simulating"))
@@ -108,7 +113,8 @@ func (s *simulate) run(ctx context.Context) error {
 	return s.a.Print(s.summarise(&sum))
 }
 
-// writeLabels writes the file of --labels, if there is one.
+// writeLabels writes the labels to the file named by --labels, as JSON lines. It does nothing if that flag is not set.
+// Each label records one simulated act: either misconduct, or lawful behaviour that resembles misconduct.
 func (s *simulate) writeLabels(labels []city.Label) error {
 	if s.labelsFile == "" {
 		return nil

@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// outcome is the result of one city, or the sum of several.
+// outcome holds the results of one simulated city, or the totals of several. The labels record the misconduct that was
+// simulated, found is what the engine detected, and card scores one against the other.
 type outcome struct {
 	cases, commands int
 	labels          []city.Label
@@ -33,11 +34,16 @@ func (sum *outcome) add(o outcome) {
 	sum.card.add(o.card)
 }
 
-// minControlRate is the least percentage of cases that play a control, even with --rate 0.
+// minControlRate is the percentage of cases that are controls when --rate is 0. A control is lawful behaviour that
+// resembles misconduct, and tests for false positives. See city.Config.ControlRate for the effect at other rates.
 const minControlRate = 20
 
-// runCity simulates one city with every kind of district. --only leaves out the disrupted districts, and those that
-// are made for other indicators.
+// runCity simulates one city with the given random seed, and scores how well the engine detects the misconduct in it.
+// The day function is called with the number of days simulated so far.
+//
+// Besides the sample districts, the city has districts that test particular indicators (detection rules), and districts
+// that undergo disruptions such as mergers. With --only, the districts for other indicators and the disrupted districts
+// are left out.
 func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (outcome, error) {
 	files, err := city.SampleDistricts(len(procedures.Wards()))
 	if err != nil {
@@ -51,12 +57,14 @@ func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (out
 	return s.runDistricts(ctx, files, seed, day)
 }
 
-// runDistricts simulates a city of the given districts and scores its findings.
+// runDistricts simulates a city with one district for each of the files. It then scores the engine's findings
+// (suspected misconduct) against the simulator's record of what really happened. It reports progress by calling onDay
+// with the number of days simulated so far.
 func (s *simulate) runDistricts(
 	ctx context.Context, files []city.File, seed uint64, onDay func(int),
 ) (one outcome, err error) {
 	var st store.Store = memory.New(memory.Config{Virtual: true})
-	// keep means that --db was given, so that the city can be examined after the run.
+	// With --db, use that database so that the user can examine the city after the run.
 	if s.keep {
 		if st, err = s.a.OpenEmptyStore(ctx, s.a.DB); err != nil {
 			return outcome{}, err
@@ -95,7 +103,8 @@ func (s *simulate) runDistricts(
 	return one, nil
 }
 
-// scoredIndicators returns the indicators that this run scores.
+// scoredIndicators returns the IDs of the indicators (rules that detect misconduct) to score: the one that --only
+// names, or else all that can be scored.
 func (s *simulate) scoredIndicators() []string {
 	if s.only != "" {
 		return []string{s.only}
@@ -103,13 +112,14 @@ func (s *simulate) scoredIndicators() []string {
 	return scorableIndicators(s.indicatorSet)
 }
 
-// scorableIndicators returns the indicators whose findings can be right or wrong: those about cases and those about
-// offices.
+// scorableIndicators returns the IDs of the indicators (rules that detect misconduct) whose findings can be judged
+// right or wrong. These are the indicators that examine a single case or one office's cases.
 func scorableIndicators(indicatorSet *finding.IndicatorSet) []string {
 	return append(indicatorSet.CaseIndicators(), indicatorSet.OfficeIndicators()...)
 }
 
-// allFindings returns the findings of every district, about cases and about offices.
+// allFindings returns all the findings (suspected misconduct) that eng reports in any district. It includes findings
+// about single cases, and findings about patterns across an office's cases.
 func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, err error) {
 	doc, err := report.For(eng.Operator()).Report(ctx, report.ReportQuery{})
 	if err != nil {
@@ -126,7 +136,8 @@ func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, er
 	return all, nil
 }
 
-// officeFindings converts a district's findings about offices to the form in which they are scored.
+// officeFindings returns the district's findings about offices, converted to caseFinding values for scoring. Such a
+// finding reports a suspicious pattern across many cases of one office, such as doing easy cases first.
 func officeFindings(district *report.DistrictReport) (all []caseFinding) {
 	for _, office := range district.Offices {
 		found := view.Finding{
@@ -143,8 +154,8 @@ func officeFindings(district *report.DistrictReport) (all []caseFinding) {
 			cases = append(cases, entry.Case)
 		}
 
-		// A habit is planted in an office, under a label without a case, so its finding is scored once and not for each
-		// case. The cases that it cites are kept for isCoincidence.
+		// Leave Case empty, so that the finding is scored once for the office and not once per case. Keep the cases as
+		// evidence, because the scoring checks whether they formed the pattern by chance.
 		all = append(all, caseFinding{District: district.District, Cases: cases, Finding: found})
 	}
 	return all

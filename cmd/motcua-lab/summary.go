@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// findingCount is the number of findings of an indicator.
+// findingCount says how many times one indicator (a rule that detects misconduct) reported something.
 type findingCount struct {
 	Indicator string           `json:"indicator"`
 	Title     string           `json:"title"`
@@ -20,7 +20,7 @@ type findingCount struct {
 	Found     int              `json:"found"`
 }
 
-// summary is the output of simulate. Without --score, Detectors is null and Missed and Wrong are left out.
+// summary is the output of `motcua-lab simulate`. Detectors, Missed and Wrong are filled in only with --score.
 type summary struct {
 	Seed      uint64           `json:"seed"`
 	Runs      int              `json:"runs"`
@@ -29,7 +29,8 @@ type summary struct {
 	Commands  int              `json:"commands"`
 	Findings  []findingCount   `json:"findings"`
 	Detectors []indicatorScore `json:"detectors"`
-	// Missed is misconduct that was not found; Wrong are findings without misconduct.
+	// Missed lists the misconduct that was not detected (false negatives). Wrong lists the findings that match no
+	// misconduct (false positives).
 	Missed []city.Label  `json:"missed,omitempty"`
 	Wrong  []caseFinding `json:"wrong,omitempty"`
 }
@@ -51,7 +52,8 @@ func (s *simulate) summarise(sum *outcome) summary {
 	return out
 }
 
-// countFindings counts findings by indicator, the most frequent first.
+// countFindings returns the number of findings for each indicator (a rule that detects misconduct), highest first.
+// Indicators without findings are omitted.
 func (s *simulate) countFindings(found []caseFinding) []findingCount {
 	list := []findingCount{}
 	for i := range found {
@@ -69,7 +71,8 @@ func (s *simulate) countFindings(found []caseFinding) []findingCount {
 	return list
 }
 
-// Text returns the scores, or the findings if there are none.
+// Text formats s for a terminal. With --score it shows the accuracy of each indicator (a rule that detects misconduct).
+// Otherwise it shows how many findings each indicator reported.
 func (s summary) Text(lang i18n.Lang) string {
 	p := render.NewPrinter(lang)
 	p.Line("%s", p.Tr("Simulated city, seed %d, %d weeks: %d cases, %d commands.\n",
@@ -104,7 +107,7 @@ func printScores(p *render.Printer, scores []indicatorScore) {
 	p.Table("  ", 1, table...)
 }
 
-// formatRatio formats a ratio, which is nil if its denominator is zero.
+// formatRatio formats r with three decimals. It returns a dash if r is nil, which means that the ratio is undefined.
 func formatRatio(r *float64) string {
 	if r == nil {
 		return "–"

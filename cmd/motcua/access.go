@@ -11,10 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
-// accessAction is the body of a command that works on tokens or passwords.
+// accessAction is the body of a command that manages API tokens or passwords.
 type accessAction func(ctx context.Context, s *session, access *signin.Client, args []string) error
 
-// withAccess returns the RunE of a command that works on the access control of --db.
+// withAccess returns the cobra RunE function for a command that manages API tokens or passwords. That function opens
+// the database, and calls run with a sign-in client that has the operator's full rights.
 func (a *app) withAccess(mode cli.OpenMode, run accessAction) cli.RunFunc {
 	return a.withStore(mode, func(ctx context.Context, s *session, args []string) error {
 		access, err := signin.New(s.engine, signin.Config{})
@@ -25,7 +26,7 @@ func (a *app) withAccess(mode cli.OpenMode, run accessAction) cli.RunFunc {
 	})
 }
 
-// officerFlags name an officer of a district.
+// officerFlags holds the flags --as and --district, which together select an officer.
 type officerFlags struct{ as, district string }
 
 func (f *officerFlags) add(app *app, cmd *cobra.Command) {
@@ -33,6 +34,7 @@ func (f *officerFlags) add(app *app, cmd *cobra.Command) {
 	addDistrictFlag(app.Flags(cmd), &f.district)
 }
 
+// resolve replaces the district and officer names that the user typed with their IDs.
 func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {
 	if f.district, err = s.Resolve(ctx, errs.NounDistrict, engine.Scope{}, f.district); err != nil {
 		return err

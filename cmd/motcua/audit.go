@@ -22,25 +22,25 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// auditCmd groups the checks that do not rely on trusting the operator of the server.
+// auditCmd builds `motcua audit`, the group of commands with which an auditor checks the journals without having to
+// trust the server's operator.
 func auditCmd(app *app) *cobra.Command {
 	cmd := cli.Group("audit", app.Tr("Replay and export the journals, and make checkpoints and proofs"),
 		auditReplayCmd(app), auditCheckpointCmd(app), auditWitnessCmd(app),
 		auditProveCmd(app), auditVerifyCmd(app), auditExportCmd(app))
 
-	// Drop the locales of MOTCUA_LOCALES. An auditor trusts nobody, and an override could word
-	// a failed audit as a pass.
+	// Use only the built-in translations. A file from MOTCUA_LOCALES could reword a failed audit as a pass.
 	cmd.PersistentPreRun = func(*cobra.Command, []string) { i18n.Install() }
 	return cmd
 }
 
-// auditReplay is `motcua audit replay`.
+// auditReplay holds the flags of `motcua audit replay`, which verifies a database by replaying all its journals.
 type auditReplay struct {
 	*app
 	checkpointFolder, until string
-	accepted                []string // the codes of restores whose losses the auditor accepts
-	calendar                string   // the reference for the calendars of the districts
-	ref                     string   // the only case to replay, or ""
+	accepted                []string // --accept: each code excuses the history that one restore from backup has lost
+	calendar                string   // --calendar: a reference against which the districts' calendars are checked
+	ref                     string   // --case: the only case to replay, or ""
 	period                  view.Period
 	showsDetails            bool
 }
@@ -92,7 +92,8 @@ func (r *auditReplay) run(cmd *cobra.Command, args []string) error {
 	return replayOne(cmd, args)
 }
 
-// replayAll audits the whole database.
+// replayAll audits the whole database and prints the result. It replays every journal, and compares the outcome with
+// the stored data. With --checkpoints, it also compares the database with saved, signed hashes of the logs.
 func (r *auditReplay) replayAll(ctx context.Context) error {
 	checkpoints, err := openCheckpoints(r.checkpointFolder)
 	if err != nil {
@@ -104,8 +105,9 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 		}
 	}
 
-	// The audit compares each district's calendars with a reference. That is the built-in calendar that the district
-	// first named, if there is one, unless the auditor gives a calendar for all districts.
+	// The audit checks each district's working calendars against a reference, and this function supplies the reference
+	// by name. Normally it is the built-in calendar of that name. With --calendar, all districts get the same
+	// reference.
 	calendars := procedures.Calendar
 	if r.calendar != "" {
 		reference, err := loadCalendar(r.calendar)
@@ -125,7 +127,7 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	}
 	defer st.Close()
 
-	// Cancelling ctx ends PaceCollector, which would otherwise go on tuning the garbage collector after the audit.
+	// Stop PaceCollector on return, because it would otherwise keep tuning the garbage collector after the audit.
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	go server.PaceCollector(ctx)
@@ -145,16 +147,22 @@ func (r *auditReplay) replayAll(ctx context.Context) error {
 	return r.report(result, checkpoints != nil)
 }
 
-// report applies --accept to the result of an audit and prints it. The error sets the exit status.
+// report prints the result of an audit. If the audit failed, it returns an error that sets the exit status. The
+// hasCheckpoints parameter says whether the auditor supplied saved checkpoints (signed hashes of the logs).
+//
+// Restoring a backup can lose recent history, which normally fails the audit. The auditor can accept such a loss by
+// passing its code to --accept.
 func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error {
 	result, unknownCodes := result.Accept(r.accepted...)
 	isConsistent := result.FirstDiscrepancy == nil
 
-	// Any other discrepancy may have stopped the audit before it listed all losses, so a code may only seem unknown.
+	// Report unknown codes only if the list of losses is complete. Any other kind of discrepancy may have stopped the
+	// audit before it found every loss.
 	if len(unknownCodes) > 0 && (isConsistent || result.IsLost()) {
 		fmt.Fprint(r.Err, r.Tr("No database restore has the code %s.\n", strings.Join(unknownCodes, ", ")))
 	}
-	// Without this notice, an auditor who gave --seals would take the pass for a check against them.
+	// Say so if no checkpoint was usable. The auditor would otherwise believe that the database had been verified
+	// against the checkpoints.
 	if hasCheckpoints && isConsistent && result.Checkpoints == nil {
 		fmt.Fprintln(r.Err, r.Tr("No checkpoint could be checked: they were received after --until, or a database restore invalidated them."))
 	}
@@ -185,19 +193,22 @@ func failsNewerCheckpoint(result auditview.Audit) bool {
 	return isAboutLog && found.Checkpoint.After(result.Dated)
 }
 
-// auditFailure returns the error that sets the exit status of an audit, or nil if the audit has passed.
+// auditFailure converts the result of an audit into an error that sets the program's exit status. It returns nil if the
+// audit passed. The status is 4 if the only problem is history that was lost in a database restore, and 1 for any other
+// failure.
 func auditFailure(result auditview.Audit) error {
 	switch {
 	case result.OK:
 		return nil
-	case result.FirstDiscrepancy == nil: // only missing attachments fail an audit without a discrepancy
+	case result.FirstDiscrepancy == nil: // so the audit failed because attachments are missing
 		message := i18n.T("attachments are missing, so the audit is incomplete; if they are in another folder, name it with --attachments")
 		return &cli.ExitError{Status: cli.StatusRejected, Message: message}
 	case !result.IsLost():
 		return cli.ErrRejected
 	}
 
-	// The only discrepancy is history that a restore has lost, which the auditor can accept.
+	// The only discrepancy is history that was lost in a restore. Show the flags with which the auditor can accept the
+	// loss.
 	acceptFlags := ""
 	for _, loss := range result.Losses {
 		acceptFlags += " --accept " + loss.Code
@@ -206,7 +217,7 @@ func auditFailure(result auditview.Audit) error {
 	return &cli.ExitError{Status: cli.StatusLost, Message: message}
 }
 
-// progressSteps is how often the bar of an audit is drawn at most.
+// progressSteps is the number of steps in an audit's progress bar, which limits how often the bar is redrawn.
 const progressSteps = 1000
 
 func replayCase(ctx context.Context, s *session, ref string, period view.Period) error {
@@ -221,7 +232,8 @@ func replayCase(ctx context.Context, s *session, ref string, period view.Period)
 	return auditFailure(result.Audit)
 }
 
-// openCheckpoints returns the seals in the folder of --seals, which must have some, or nil without the flag.
+// openCheckpoints opens the folder named by --checkpoints, in which an auditor has saved checkpoints (signed hashes of
+// each district's logs). It returns nil if dir is "", and an error if the folder contains no checkpoints.
 func openCheckpoints(dir string) (checkpoint.Archive, error) {
 	if dir == "" {
 		return nil, nil
@@ -238,7 +250,9 @@ func openCheckpoints(dir string) (checkpoint.Archive, error) {
 	return archive, nil
 }
 
-// receivedUntil applies the flag --until. It returns an error if no checkpoint remains.
+// receivedUntil implements the flag --until of `motcua audit replay`. It filters the saved checkpoints (signed hashes
+// of the logs), and hides those that the auditor received after the given time. This lets the auditor check an older
+// copy of the database, which cannot match newer checkpoints. It returns an error if no checkpoint remains.
 func (a *app) receivedUntil(ctx context.Context, checkpoints checkpoint.Archive, until string) (checkpoint.Archive, error) {
 	if checkpoints == nil {
 		return nil, cli.MissingFlag("--checkpoints")

@@ -35,10 +35,11 @@ func auditCheckpointCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// checkpointDistrict returns the seal of the district that the user typed.
+// checkpointDistrict returns a checkpoint (a signed hash of the logs) for one district. The district may be given by ID
+// or by name.
 func (s *session) checkpointDistrict(ctx context.Context, district string) (audit.Checkpoint, error) {
-	// Try the text as an id first. Resolving it would pass over a district that was merged,
-	// whose log is still sealed by itself.
+	// Try the text as an ID first. Name resolution would skip a district that has been merged into another, but such a
+	// district still has its own log and checkpoints.
 	checkpointer := audit.NewCheckpointer(s.engine)
 	doc, err := checkpointer.Checkpoint(ctx, district, audit.CheckpointSizes{})
 	if !errors.Is(err, errs.ErrNotFound) {
@@ -51,7 +52,7 @@ func (s *session) checkpointDistrict(ctx context.Context, district string) (audi
 	return checkpointer.Checkpoint(ctx, district, audit.CheckpointSizes{})
 }
 
-// checkpointAllDistricts returns the seal of every district that has been created.
+// checkpointAllDistricts returns a checkpoint (a signed hash of the logs) for every district in the database.
 func (s *session) checkpointAllDistricts(ctx context.Context) (render.Checkpoints, error) {
 	checkpointer := audit.NewCheckpointer(s.engine)
 	logs, err := checkpointer.Logs(ctx)
@@ -62,8 +63,8 @@ func (s *session) checkpointAllDistricts(ctx context.Context) (render.Checkpoint
 	all := render.Checkpoints{Checkpoints: []audit.Checkpoint{}}
 	for _, district := range logs.Districts {
 		doc, err := checkpointer.Checkpoint(ctx, district, audit.CheckpointSizes{})
-		// On Citus, a district's name is entered in the directory before its first record is stored. If that record is
-		// still being written, or has failed, there is nothing to seal, and the other districts still need their seals.
+		// On Citus (distributed PostgreSQL), a new district is listed before its first record is stored, so it may have
+		// no log yet. Skip it, so that the other districts still get their checkpoints.
 		if errors.Is(err, errs.ErrNotFound) {
 			continue
 		}

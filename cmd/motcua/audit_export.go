@@ -17,11 +17,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// auditExport is `motcua audit export`.
+// auditExport holds the flags of `motcua audit export`.
 type auditExport struct {
 	*app
 	format, out   string
-	district, ref string // either may be empty
+	district, ref string // optional filters: --district and --case
 }
 
 func auditExportCmd(app *app) *cobra.Command {
@@ -80,7 +80,8 @@ func (x *auditExport) run(ctx context.Context, s *session, _ []string) error {
 	return x.Print(render.Export{Cases: export.Cases, Events: export.Entries, File: x.out, Format: x.format})
 }
 
-// selectCases returns an export of the cases that --district and --case select.
+// selectCases prepares an export of the journals as an event log, limited to the cases that --district and --case
+// select. Without those flags, the export covers every case.
 func (x *auditExport) selectCases(ctx context.Context, s *session) (*eventlog.Export, error) {
 	if err := s.within(ctx, &x.district); err != nil {
 		return nil, err
@@ -117,7 +118,8 @@ func (x *auditExport) write(ctx context.Context, export *eventlog.Export, to io.
 	return cli.WriteError(x.out, err)
 }
 
-// newExport returns an export of a district and the districts it continues, or of all districts if district is "".
+// newExport prepares an export of a district's journals as an event log for process mining. The export includes any
+// districts that were merged into that district. If district is "", the export covers all districts.
 func newExport(
 	ctx context.Context, eng *engine.Engine, st store.Store, lang i18n.Lang, district string,
 ) (*eventlog.Export, error) {

@@ -67,7 +67,7 @@ func writeProof(file string, proof *auditview.CaseProof) error {
 	})
 }
 
-// maxProof is the most that is read of a proof, in bytes.
+// maxProof is the maximum number of bytes read from a proof file.
 const maxProof = 64 << 20
 
 func auditVerifyCmd(app *app) *cobra.Command {
@@ -84,7 +84,9 @@ func auditVerifyCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// verifyProof checks the proof in a file, and prints the result. checkpointFolder may be "".
+// verifyProof implements `motcua audit verify`. It checks a proof file, which contains one case's journal and a
+// checkpoint (a signed hash of the logs) that covers the journal. It prints the verdict, and returns an error if the
+// proof is invalid. If checkpointFolder is not "", the proof's checkpoint must also be in that folder.
 func (a *app) verifyProof(file, checkpointFolder string) error {
 	checkpoints, err := openCheckpoints(checkpointFolder)
 	if err != nil {
@@ -95,8 +97,8 @@ func (a *app) verifyProof(file, checkpointFolder string) error {
 		return err
 	}
 
-	// A proof that fails the check is reported in doc. An error means that the file is no proof at all, or that the
-	// seals cannot be read, so it is bad input and not a verdict.
+	// A failed check is reported in doc. An error means that the file is not a proof at all, or that the checkpoints
+	// cannot be read, so report it as bad input and not as a verdict.
 	doc, err := audit.VerifyProof(proof, checkpoints)
 	if err != nil {
 		return cli.BadInput("%s: %v", file, err)

@@ -27,14 +27,15 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// witness is a run of `audit witness`.
+// witness holds the flags and state of `motcua audit witness`. The command regularly fetches and saves each district's
+// checkpoint (a signed hash of its logs), so that a later audit can detect rewritten history.
 type witness struct {
 	*app
 	folder, from string
 	once         bool
 	every        time.Duration
 
-	isContradicted, hasFailed bool // in any round; they decide the exit status
+	isContradicted, hasFailed bool // set if any round of fetching had such a problem; they decide the exit status
 }
 
 func auditWitnessCmd(app *app) *cobra.Command {
@@ -75,7 +76,7 @@ func (w *witness) run(ctx context.Context, files []string) error {
 		return err
 	}
 
-	// The rounds have printed their problems, so only the exit status is left to set.
+	// The problems have already been printed, so only set the exit status.
 	switch {
 	case w.isContradicted:
 		return cli.ErrRejected
@@ -85,7 +86,9 @@ func (w *witness) run(ctx context.Context, files []string) error {
 	return nil
 }
 
-// collect keeps the seals in files, or else those of the server of --from, or else those of --db.
+// collect obtains checkpoints (signed hashes of each district's logs) and saves them in the witness's folder. If files
+// are given, it reads those files once. Otherwise it polls the server named by --from or, without that flag, the
+// database.
 func (w *witness) collect(ctx context.Context, files []string) error {
 	if len(files) > 0 {
 		return w.keepFiles(files)
@@ -101,7 +104,8 @@ func (w *witness) collect(ctx context.Context, files []string) error {
 	return w.repeat(ctx, func(ctx context.Context) error { return w.take(ctx, checkpointServer{server}) })
 }
 
-// repeat runs one round with --once. Otherwise it runs rounds until it is stopped, also after a round has failed.
+// repeat calls round immediately and then at every interval of --every, until the process is interrupted. If a round
+// fails, repeat prints the error and carries on. With --once, it calls round only once and returns its error.
 func (w *witness) repeat(ctx context.Context, round func(context.Context) error) error {
 	if w.once {
 		return round(ctx)
@@ -113,7 +117,7 @@ func (w *witness) repeat(ctx context.Context, round func(context.Context) error)
 	ticks := time.Tick(w.every)
 	for {
 		if err := round(ctx); err != nil {
-			if ctx.Err() == nil { // a round that the user has stopped is no failure
+			if ctx.Err() == nil { // an interrupted round is not a failure
 				w.hasFailed = true
 				w.PrintError(err)
 			}
@@ -127,13 +131,15 @@ func (w *witness) repeat(ctx context.Context, round func(context.Context) error)
 	}
 }
 
-// checkpointSource is an engine's sealer, or a server in front of one.
+// checkpointSource provides the checkpoints (signed hashes of each district's logs) that `motcua audit witness` saves.
+// The source is either a local database or a remote server.
 type checkpointSource interface {
 	Logs(ctx context.Context) (audit.CheckpointedLogs, error)
 	Checkpoint(ctx context.Context, district string, since audit.CheckpointSizes) (audit.Checkpoint, error)
 }
 
-// takeFromDatabase opens the database anew for each round, because the file may have been replaced.
+// takeFromDatabase saves each district's current checkpoint (a signed hash of its logs), reading directly from the
+// database. It reopens the database on every call, because the file may have been replaced since the previous call.
 func (w *witness) takeFromDatabase(ctx context.Context) error {
 	s, err := w.open(ctx, w.DB, cli.ReadOnly)
 	if err != nil {
@@ -143,9 +149,12 @@ func (w *witness) takeFromDatabase(ctx context.Context) error {
 	return w.take(ctx, audit.NewCheckpointer(s.engine))
 }
 
-// take takes the seal of every district that the source lists, or that has a seal already. A district whose seal cannot
-// be taken is reported as missing, unless it is not created yet, and does not stop the others. If the source no longer
-// has a district that was sealed, that also counts as a contradiction.
+// take fetches each district's current checkpoint (a signed hash of its logs) from the source, saves it in w.folder,
+// and prints the results.
+//
+// If a district's checkpoint cannot be fetched, take reports it as missing and continues with the other districts. If a
+// district has saved checkpoints but no longer exists in the source, its history has vanished, so take also sets
+// w.isContradicted.
 func (w *witness) take(ctx context.Context, from checkpointSource) error {
 	listed, err := from.Logs(ctx)
 	if err != nil {
@@ -153,11 +162,12 @@ func (w *witness) take(ctx context.Context, from checkpointSource) error {
 	}
 	archive := folder.Checkpoints(w.folder)
 	known, err := archive.Districts()
-	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the folder may not exist before the first seal
+	if err != nil && !errors.Is(err, fs.ErrNotExist) { // the folder may not exist before the first checkpoint is saved
 		return cli.ReadError(w.folder, err)
 	}
 
-	// The districts with a seal are asked for too, because the source could otherwise hide one by not listing it.
+	// Include the districts that have saved checkpoints, because the source could otherwise hide a district by not
+	// listing it.
 	districts := slices.Concat(listed.Districts, known)
 	slices.Sort(districts)
 	districts = slices.Compact(districts)
@@ -165,13 +175,13 @@ func (w *witness) take(ctx context.Context, from checkpointSource) error {
 	all := []checkpoint.Witnessed{}
 	for _, district := range districts {
 		doc, err := takeCheckpoint(ctx, from, archive, district)
-		// After an interruption, the remaining districts would all be reported as missing.
+		// Stop after an interruption, because all remaining districts would otherwise be reported as missing.
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 
 		if errors.Is(err, errs.ErrNotFound) {
-			// A store may list a district whose first record was never stored. It has no history to witness yet.
+			// The source may list a district whose first record was never stored. Such a district has no history yet.
 			if !slices.Contains(known, district) {
 				continue
 			}
@@ -192,10 +202,13 @@ func (w *witness) take(ctx context.Context, from checkpointSource) error {
 	return w.report(all)
 }
 
-// takeCheckpoint fetches the current seal of a district, with the proofs that it extends the last seal in the archive, and
-// keeps it. A seal that contradicts the last one is no error: it is kept too, and the status of the result says so.
+// takeCheckpoint fetches a district's current checkpoint (a signed hash of its logs) and saves it in the archive. It
+// also fetches proofs that the logs have only grown since the last saved checkpoint.
+//
+// A checkpoint that contradicts the last saved checkpoint does not cause an error. It is saved as evidence, and the
+// Status of the result reports the contradiction.
 func takeCheckpoint(ctx context.Context, from checkpointSource, archive folder.Checkpoints, district string) (checkpoint.Witnessed, error) {
-	last, err := archive.Last(district) // zero before the district's first seal
+	last, err := archive.Last(district) // zero if the district has no saved checkpoint
 	if err != nil {
 		return checkpoint.Witnessed{}, err
 	}
@@ -208,8 +221,8 @@ func takeCheckpoint(ctx context.Context, from checkpointSource, archive folder.C
 	if err != nil {
 		return checkpoint.Witnessed{}, err
 	}
-	// The source is not trusted. The archive stores a seal under the district that the seal names, so a seal of another
-	// district would leave this one unchecked.
+	// Do not trust the source. The archive files a checkpoint under the district that the checkpoint names, so a
+	// checkpoint of another district would leave the requested district unchecked.
 	if current.District != district {
 		return checkpoint.Witnessed{}, i18n.NewError("received a checkpoint of the wrong district, %s", current.District)
 	}
@@ -218,11 +231,12 @@ func takeCheckpoint(ctx context.Context, from checkpointSource, archive folder.C
 	return archive.Keep(checkpoint.Kept{Signed: current, Received: wallClock()}, proofs)
 }
 
-// maxCheckpointText is the most that is read from a server or a file, in bytes. It is enough for the
-// seals of a country.
+// maxCheckpointText is the maximum number of bytes read from a server's response or from a file of checkpoints. It is
+// enough for the checkpoints of all districts in a country.
 const maxCheckpointText = 8 << 20
 
-// keepFiles keeps the seals in files, once all of them have been read.
+// keepFiles reads checkpoints (signed hashes of a district's logs) from the given files, saves them in w.folder, and
+// prints the results. If any file cannot be read or parsed, nothing is saved.
 func (w *witness) keepFiles(files []string) error {
 	var checkpoints []checkpoint.Signed
 	for _, name := range files {
@@ -239,7 +253,7 @@ func (w *witness) keepFiles(files []string) error {
 
 	var all []checkpoint.Witnessed
 	for _, s := range checkpoints {
-		// A seal from a file comes without proofs that it extends the previous one.
+		// Pass nil, because a file has no proofs that a checkpoint extends the previous checkpoint.
 		doc, err := folder.Checkpoints(w.folder).Keep(checkpoint.Kept{Signed: s, Received: wallClock()}, nil)
 		if err != nil {
 			return cli.WriteError(w.folder, err)
@@ -250,7 +264,8 @@ func (w *witness) keepFiles(files []string) error {
 	return w.report(all)
 }
 
-// readAtMost reads up to limit bytes of a file, or of standard input for "-".
+// readAtMost reads the named file, or standard input if name is "-". It stops after limit bytes, without reporting an
+// error.
 func (a *app) readAtMost(name string, limit int64) ([]byte, error) {
 	in, _, err := a.OpenInput(name)
 	if err != nil {
@@ -265,7 +280,9 @@ func (a *app) readAtMost(name string, limit int64) ([]byte, error) {
 	return text, nil
 }
 
-// report prints a round, and notes its problems for the exit status. With --json, each round is one line.
+// report prints the results of one round of collecting checkpoints (signed hashes of each district's logs). If a
+// checkpoint is missing or contradicts an earlier checkpoint, report records that in w, for the exit status. With
+// --json, the whole round is printed on one line.
 func (w *witness) report(all []checkpoint.Witnessed) error {
 	doc := render.Witnessed{OK: true, Checkpoints: all}
 	for _, witnessed := range all {
@@ -285,10 +302,11 @@ func (w *witness) report(all []checkpoint.Witnessed) error {
 	return w.Print(doc)
 }
 
-// checkpointServer asks a server for seals.
+// checkpointServer is a [checkpointSource] that fetches checkpoints from a motcua server's HTTP API.
 type checkpointServer struct{ url *url.URL }
 
-// checkpointTimeout must stay well below the five minutes by which an audit lets a date precede a seal.
+// checkpointTimeout limits each request to the server. It must stay well below the five minutes of clock difference
+// that an audit tolerates. Otherwise entries that were recorded while a checkpoint was in transit could look backdated.
 const checkpointTimeout = time.Minute
 
 func (s checkpointServer) Logs(ctx context.Context) (doc audit.CheckpointedLogs, err error) {
@@ -307,8 +325,8 @@ func (s checkpointServer) Checkpoint(ctx context.Context, district string, since
 	return doc, err
 }
 
-// get reads a JSON document of the API. Status 404 gives an errs.ErrNotFound, by which take tells a district that the
-// server does not have from a failure of the server.
+// get sends a GET request for a path below /api/v1, and decodes the JSON response into doc. For status 404 it returns
+// errs.ErrNotFound, so that callers can tell an unknown district from a failure of the server.
 func (s checkpointServer) get(ctx context.Context, doc any, query url.Values, path ...string) error {
 	ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
 	defer cancel()
@@ -335,7 +353,7 @@ func (s checkpointServer) get(ctx context.Context, doc any, query url.Values, pa
 	return errors.New(response.Status)
 }
 
-// parseServerURL returns the address of a server, or nil if typed is not a URL with a host.
+// parseServerURL parses a server address that the user typed. It returns nil unless the text is a URL with a host.
 func parseServerURL(typed string) *url.URL {
 	address, err := url.Parse(typed)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 func backupCmd(app *app) *cobra.Command {
 	var options backup.Options
 	open := func(ctx context.Context) (*session, error) {
-		if options.Leave { // making the district read-only is a write
+		if options.Leave { // --leave writes to the database, to make the district read-only
 			return app.openForUpdate(ctx, cli.Existing)
 		}
 		return app.open(ctx, app.DB, cli.ReadOnly)
@@ -48,7 +48,8 @@ func backupCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// backUp writes a backup to a file, and prints the result. The advice is deferred, so that it follows the result.
+// backUp implements `motcua backup`. It writes a backup to the named file and prints the result, followed by any advice
+// on what to do next.
 func (s *session) backUp(ctx context.Context, file string, options backup.Options) error {
 	if err := s.within(ctx, &options.District); err != nil {
 		return err
@@ -58,16 +59,18 @@ func (s *session) backUp(ctx context.Context, file string, options backup.Option
 		return err
 	}
 
-	if s.app.JSON { // only the text of the result names the damaged cases
+	if s.app.JSON { // with --json, list the damaged cases on standard error; the text output already includes them
 		fmt.Fprint(s.app.Err, render.Text(doc.Damaged, s.app.Lang))
 	}
 
-	// A copy for audit has no attachments or secrets. It thus gets neither this warning nor the advice to move.
+	// A backup for auditors contains no attachments and cannot be restored. It therefore needs neither this warning nor
+	// the advice on relocation below.
 	if !doc.ForAudit && s.app.SharesAttachments(file) {
 		fmt.Fprintln(s.app.Err, s.app.Tr("Warning: the backup shares its folder of attachments with the original, so an attachment that is lost or erased disappears from both. Back up to another folder."))
 	}
 
-	// Missing counts the attachments that cases refer to, but whose files were not found.
+	// Missing counts the attachments that cases refer to, but whose files were not found. The advice is deferred, so
+	// that it follows the printed result.
 	if doc.Missing > 0 {
 		defer s.advise("If the attachments are in another folder, name it with --attachments.")
 	}

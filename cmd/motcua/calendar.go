@@ -17,7 +17,8 @@ func calendarCmd(app *app) *cobra.Command {
 		calendarDueCmd(app), calendarBetweenCmd(app), calendarShowCmd(app), calendarNewCmd(app))
 }
 
-// calendarFlag adds the flag --calendar, and returns a function that finds what it names.
+// calendarFlag adds the flag --calendar to cmd. It returns a function that loads the working calendar named by the
+// flag, or the default calendar if the flag is absent. Call that function after the flags have been parsed.
 func calendarFlag(app *app, cmd *cobra.Command) func(context.Context) (*calendar.Calendar, error) {
 	var name *string
 	app.Flags(cmd).Add(&name, "--calendar NAME|FILE", "Use this calendar: a built-in one such as england, a file, or a version named in a journal (default: vietnam, unless the district of --db is in another country)")
@@ -30,8 +31,9 @@ func calendarFlag(app *app, cmd *cobra.Command) func(context.Context) (*calendar
 	}
 }
 
-// findCalendar finds a calendar as loadCalendar does, unless name contains a # and is no existing path. It is then
-// taken for a version that a journal in --db names.
+// findCalendar loads the working calendar that the user named with --calendar. The name may be a built-in calendar or a
+// file. It may also be a calendar version that is stored in the database, as a journal would name it. Such names
+// contain "#", which is how findCalendar recognises them. An existing path takes precedence.
 func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar, error) {
 	if pathExists(name) || !strings.Contains(name, "#") {
 		return loadCalendar(name)
@@ -45,9 +47,11 @@ func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar
 	return s.Calendar(ctx, name)
 }
 
-// defaultCalendar returns the calendar of Viet Nam, unless the first district of --db is in another time zone. Then it
-// returns that district's calendar, and fails if there are several districts. The calendar commands need no database,
-// so storeZone answers with Viet Nam's zone if there is none, or if it cannot be read.
+// defaultCalendar returns the working calendar to use when --calendar is absent.
+//
+// If the database's first district is in Viet Nam, or there is no readable database, the result is the built-in
+// national calendar of Viet Nam. Otherwise the result is that district's own calendar. If a database outside Viet Nam
+// has several districts, defaultCalendar returns an error that asks for --calendar.
 func (a *app) defaultCalendar(ctx context.Context) (*calendar.Calendar, error) {
 	if a.storeZone(ctx).IsVietnam() {
 		return loadCalendar("vietnam")
@@ -70,8 +74,8 @@ func (a *app) defaultCalendar(ctx context.Context) (*calendar.Calendar, error) {
 	return s.Calendar(ctx, "")
 }
 
-// calendarBetweenCmd counts the open minutes in [FROM, TO), and the open days after FROM's date up to and including
-// TO's.
+// calendarBetweenCmd builds `motcua calendar between`. The command counts the working minutes in the interval [FROM,
+// TO). It also counts the working days after the date of FROM, up to and including the date of TO.
 func calendarBetweenCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     "between FROM TO",

@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// calendarDue is `motcua calendar due`.
+// calendarDue holds the flags of `motcua calendar due`, which computes when a time limit ends. The calendar function
+// loads the working calendar that --calendar selects.
 type calendarDue struct {
 	*app
 	dueQuestion
@@ -64,8 +65,8 @@ func (d *calendarDue) parsePause(typed string) error {
 	return nil
 }
 
-// run answers the questions of --file, or else the one in the flags. --rule and --start are checked here, because they
-// are required only without --file.
+// run computes and prints the due date that the flags describe or, with --file, one due date for each line of the file.
+// It checks for --rule and --start itself, because they are required only without --file.
 func (d *calendarDue) run(cmd *cobra.Command, _ []string) error {
 	cal, err := d.calendar(cmd.Context())
 	if err != nil {
@@ -81,14 +82,15 @@ func (d *calendarDue) run(cmd *cobra.Command, _ []string) error {
 	if d.Start == nil {
 		return cli.MissingFlag("--start")
 	}
-	// Flags.Add cannot leave a number nil, as it does the strings above, so N is set here if the flag was given.
+	// Set N only if --n was given. Flags.Add can leave an omitted string flag nil, but not an omitted number.
 	if cmd.Flags().Changed("n") {
 		d.N = &d.n
 	}
 	return d.PrintResult(d.Answer(cal))
 }
 
-// answerFile answers the questions in the file of --file, one for each line.
+// answerFile implements `motcua calendar due --file`. Each line of the file is a JSON object that describes a time
+// limit and its start. For each line, answerFile prints the due date as one line of JSON.
 func (d *calendarDue) answerFile(cmd *cobra.Command, cal *calendar.Calendar) error {
 	for _, other := range []string{"rule", "n", "start", "pause", "cutoff", "on-supplement"} {
 		if cmd.Flags().Changed(other) {

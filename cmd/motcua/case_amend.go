@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// These commands change what is known about a case, and never move it.
+// The commands in this file change the information in a case, but never the case's state.
 
 func caseEraseCmd(app *app) *cobra.Command {
 	flags := newCommandFlags(engine.Erase)
@@ -44,7 +44,7 @@ func caseAnswerCmd(app *app) *cobra.Command {
 		Example: `  motcua case answer 0001 --as minh --text ` + app.Tr("\"The civil register was down\""),
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {
-			// Checked here, so that the message names --text. The engine knows the text only as a reason.
+			// Check this here, so that the error names --text. The engine's error would call the text a reason.
 			if strings.TrimSpace(text) == "" {
 				return cli.MissingFlag("--text")
 			}

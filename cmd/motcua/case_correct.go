@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// These commands put a mistake right with a new entry.
+// The commands in this file correct a mistake in a case by adding a journal entry.
 
 func caseCorrectCmd(app *app) *cobra.Command {
 	flags := newCorrectionFlags(engine.Correct)
@@ -29,8 +29,8 @@ func caseCorrectCmd(app *app) *cobra.Command {
 	flags.addValues(app, cmd)
 	app.Flags(cmd).Add(flags.parseReceived, "--received TIME", "Correct when the application or a supplement was received, and count the time limits from then")
 	app.Flags(cmd).Add(flags.parseExtension, "--extension TIMER=AMOUNT", "Replace the latest extension of a time limit; the AMOUNT \"none\" removes it (repeatable)")
-	// With --received the engine gets another command, which takes no extension and no document. A field of --set is
-	// left for the engine to refuse.
+	// --received sends a different event, which accepts no extension and no document. It accepts no --set either, but
+	// the engine is left to refuse that.
 	cmd.MarkFlagsMutuallyExclusive("received", "extension")
 	cmd.MarkFlagsMutuallyExclusive("received", "doc")
 	cmd.MarkFlagsMutuallyExclusive("received", "on-paper")
@@ -60,7 +60,9 @@ func caseConfirmCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// correctionFlags are the flags of a command that asks for a correction or answers such a request.
+// correctionFlags holds the flags of the commands that correct a mistake in a case, such as `motcua case correct`. A
+// correction may have to be confirmed by a unit's head. The declines field is set by --decline, which rejects or
+// withdraws a pending correction instead.
 type correctionFlags struct {
 	*commandFlags
 	declines bool
@@ -70,7 +72,8 @@ func newCorrectionFlags(event string) *correctionFlags {
 	return &correctionFlags{commandFlags: newCommandFlags(event)}
 }
 
-// verb completes cmd, which takes one case, and returns it.
+// verb turns cmd into a command that corrects one case, and returns cmd. It sets Args and RunE, and adds the flags that
+// all correction commands share.
 func (f *correctionFlags) verb(app *app, cmd *cobra.Command) *cobra.Command {
 	cmd.Args = cobra.ExactArgs(1)
 	cmd.RunE = app.update(f.correct)
@@ -81,13 +84,16 @@ func (f *correctionFlags) verb(app *app, cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-// parseReceived turns a correction of values into that of a time of receipt.
+// parseReceived handles the flag --received of `motcua case correct`, which gives the time at which the office really
+// received the papers. Without this flag, the command corrects field values. That is a different engine event, so
+// parseReceived also changes f.Event.
 func (f *correctionFlags) parseReceived(typed string) error {
 	f.Event = engine.ReceivedEarlier
 	return f.setter(engine.KeyStated)(typed)
 }
 
-// parseExtension takes the amount that is to replace the latest extension of a timer.
+// parseExtension handles the flag --extension TIMER=AMOUNT, which corrects the amount by which a timer was last
+// extended. The flag may be given once for each timer.
 func (f *correctionFlags) parseExtension(typed string) error {
 	timer, amount, _ := strings.Cut(typed, "=")
 	_, isRepeated := f.Input[engine.ExtendKey(timer)]
@@ -99,8 +105,9 @@ func (f *correctionFlags) parseExtension(typed string) error {
 	return nil
 }
 
-// correct prints the preview of the command for the case in args[0], if there is one, and then sends the command. With
-// --dry-run it prints the command's option instead, which says whether it is possible, and sends nothing.
+// correct sends a correction command to the case named by args[0], and prints the result. Before sending, it prints a
+// preview of the changes to standard error, if the engine provides one. With --dry-run, it sends nothing, and prints
+// only whether the correction is possible and what it would change.
 func (f *correctionFlags) correct(ctx context.Context, s *session, args []string) error {
 	if f.declines {
 		f.Event = engine.Decline
@@ -109,7 +116,8 @@ func (f *correctionFlags) correct(ctx context.Context, s *session, args []string
 		return s.printRefusal(err)
 	}
 
-	// The preview must see what falls due until --at, but a dry run must not move the clock.
+	// Advance a virtual clock to --at, so that the preview includes whatever falls due by then. A dry run must not move
+	// the clock.
 	if s.isInFuture(ctx, f.At) && !f.isDraft {
 		_ = s.engine.Advance(ctx, f.At) // fails on a real clock, and Do then refuses the time
 	}
@@ -118,8 +126,8 @@ func (f *correctionFlags) correct(ctx context.Context, s *session, args []string
 		return s.printRefusal(s.app.PrintResult(doc, err))
 	}
 
-	// A failure or a refusal is not reported here, because Do says what is wrong. A possible command may lack a
-	// preview: declining has one only if the request was to record an earlier receipt.
+	// Show the preview if there is one; for example, declining a correction usually has none. Ignore an error or a
+	// refusal here, because Do will report it.
 	if err == nil {
 		if option := doc.Options[0]; option.Possible && option.Preview != nil {
 			fmt.Fprint(s.app.Err, option.Preview)
@@ -130,7 +138,8 @@ func (f *correctionFlags) correct(ctx context.Context, s *session, args []string
 	return s.printAnswer(ctx, result, err)
 }
 
-// isInFuture reports whether an instant is after the time of the database. It is false if that time cannot be read.
+// isInFuture reports whether the given time is later than the database's current time. It returns false if the current
+// time cannot be read.
 func (s *session) isInFuture(ctx context.Context, at time.Time) bool {
 	now, err := s.engine.Now(ctx)
 	if err != nil {

@@ -41,8 +41,8 @@ func caseDoCmd(app *app) *cobra.Command {
   motcua case do 0001 accept_answer --as minh --answer 7`,
 		Args: cobra.MinimumNArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			// Two arguments are one case and the event. Only a command for several cases catches Ctrl-C, because it
-			// can stop part of the way, and must then print which cases have changed.
+			// Two arguments mean one case and the event. Catch Ctrl-C only for several cases, because the command can
+			// then stop partway, and must print which cases have changed.
 			if len(args) == 2 {
 				return app.update(flags.do)(cmd, args)
 			}
@@ -58,7 +58,8 @@ func caseDoCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// do sends the command to the case in args[0]. If it has no event yet, args[1] names it.
+// do sends the command that the flags describe to the case named by args[0], and prints the result. If f.Event is
+// empty, as in `motcua case do`, args[1] names the event to send.
 func (f *commandFlags) do(ctx context.Context, s *session, args []string) error {
 	if f.Event == "" {
 		f.transition = args[1]
@@ -74,7 +75,9 @@ func (f *commandFlags) do(ctx context.Context, s *session, args []string) error 
 	return s.printAnswer(ctx, result, err)
 }
 
-// nameAssignee adds the holder's name to a refusal that says that the move is for the holder.
+// nameAssignee makes a refusal more helpful. The engine may refuse a command because only the case's assignee (its
+// responsible unit or officer) may send it. nameAssignee then appends the assignee's name to refusal.Reason, so that
+// the user knows whom to ask. Other refusals are left unchanged.
 func (s *session) nameAssignee(ctx context.Context, id string, refusal *casefile.Refusal) {
 	allowed := strings.Split(refusal.Args["by"], ",")
 	if refusal.Code != casefile.CodeNotYours || !slices.Contains(allowed, procedure.ByAssignee) {
@@ -83,7 +86,7 @@ func (s *session) nameAssignee(ctx context.Context, id string, refusal *casefile
 
 	doc, err := s.Case(ctx, id)
 	if err != nil {
-		return // the refusal is complete without the name
+		return // the refusal is still useful without the name
 	}
 	assignee := doc.Assignee
 	if assignee == nil { // the case has ended
@@ -91,7 +94,7 @@ func (s *session) nameAssignee(ctx context.Context, id string, refusal *casefile
 	}
 
 	who := assignee.UnitTitle
-	if assignee.Officer != nil { // otherwise the case is with the unit, and no officer has claimed it
+	if assignee.Officer != nil { // nil if no officer of the unit has claimed the case
 		who = cmp.Or(assignee.OfficerName, *assignee.Officer) + ", " + who
 	}
 	refusal.Reason = i18n.T("%s; the case is with %s", refusal.Reason, who)
@@ -115,8 +118,8 @@ func caseExtendCmd(app *app) *cobra.Command {
 			}
 
 			flags.Input[engine.KeyField] = args[1]
-			// Either flag gives the same input, because the engine tells a duration from a date by its form. Without an
-			// amount, the limit is extended by the most that is allowed.
+			// Both flags set the same input, because the engine can tell a duration from a date. If neither is given,
+			// the engine extends the limit by the maximum allowed.
 			if amount := cmp.Or(add, to); amount != "" {
 				flags.Input[engine.ExtendKey(args[1])] = amount
 			}
@@ -126,7 +129,7 @@ func caseExtendCmd(app *app) *cobra.Command {
 
 	flags.addForCase(app, cmd)
 	flags.addReason(app, cmd)
-	flags.addValues(app, cmd) // the move that extends a timer may need them
+	flags.addValues(app, cmd) // the transition that extends the timer may require values
 	app.Flags(cmd).Add(&add, "--add DURATION", "Extend by this much, such as \"5 working days\" (default: the most allowed)")
 	app.Flags(cmd).Add(&to, "--to DATE", "Extend to this date, which becomes the last day")
 	return cmd

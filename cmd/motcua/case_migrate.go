@@ -14,7 +14,7 @@ func caseMigrateCmd(app *app) *cobra.Command {
 	var migration engine.Migration
 	var from, to, district, at string
 	var apply bool
-	// A run that only lists the cases opens the database read-only, so that it cannot change anything.
+	// Without --apply, open the database read-only, so that the command cannot change anything.
 	open := func(ctx context.Context) (*session, error) {
 		if apply {
 			return app.openForUpdate(ctx, cli.Existing)
@@ -59,10 +59,13 @@ func caseMigrateCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// migrateCases runs a migration and prints it. A case that does not fit is listed with its reason, and is no failure.
-// A district that could not be read is one, because its cases were not looked at, and the command must be run again.
+// migrateCases moves open cases to another version of their procedure, and prints the result. The district and at
+// parameters are the values of --district and --at.
+//
+// A case that does not fit the new version is listed with the reason, but does not fail the command. An unreadable
+// district does fail the command, because its cases were not examined and the user must try again.
 func (s *session) migrateCases(ctx context.Context, migration engine.Migration, district, at string) error {
-	// --at moves the virtual clock, and without --apply the database is opened read-only.
+	// --at advances the virtual clock, which is a write, but without --apply the database is read-only.
 	if at != "" && migration.DryRun {
 		return cli.BadInput("--at needs --apply")
 	}
@@ -82,7 +85,7 @@ func (s *session) migrateCases(ctx context.Context, migration engine.Migration, 
 		return err
 	}
 
-	// In a dry run, Migrated counts the cases that would go to the new version.
+	// In a dry run, Migrated counts the cases that would be migrated.
 	if doc.DryRun && doc.Migrated > 0 {
 		s.advise("Add --apply to migrate them.")
 	}

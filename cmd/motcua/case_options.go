@@ -13,7 +13,7 @@ import (
 func caseOptionsCmd(app *app) *cobra.Command {
 	var at, procedure, received string
 	flags := newCommandFlags("")
-	flags.isDraft = true // the command is never sent, so files named in the flags are not stored
+	flags.isDraft = true // the command is never sent, so the files of --doc are not stored
 
 	cmd := &cobra.Command{
 		Use:   "options CASE [EVENT] | options --open PROCEDURE",
@@ -44,7 +44,7 @@ func caseOptionsCmd(app *app) *cobra.Command {
 				doc, err = s.Options(ctx, flags.ref, flags.Command)
 			}
 			if err != nil {
-				return s.printRefusal(err) // Options refuses an unknown event
+				return s.printRefusal(err) // Options returns a refusal for an unknown event
 			}
 			return s.printAsOf(doc, doc.AsOf)
 		}),

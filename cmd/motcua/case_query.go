@@ -23,7 +23,8 @@ func caseShowCmd(app *app) *cobra.Command {
   motcua case show 0001 --entry 1`,
 		Args: cobra.ExactArgs(1),
 		RunE: app.query(&query.at, func(ctx context.Context, s *session, args []string) error {
-			// The applicant is not an officer to ask as, so the case is read as the operator.
+			// Only an officer can be a viewer. For the applicant, read the case with the operator's rights, and filter
+			// it below.
 			isApplicant := person == engine.ActorApplicant
 			if !isApplicant {
 				query.viewer = person
@@ -100,7 +101,7 @@ func caseDocumentCmd(app *app) *cobra.Command {
 			}
 			defer attachment.Close()
 
-			if out == "" || out == "-" { // "-" is the usual name for standard output
+			if out == "" || out == "-" {
 				_, err := io.Copy(app.Out, attachment)
 				return err
 			}
@@ -116,11 +117,11 @@ func caseDocumentCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// caseQuery holds the flags of a query about one case.
+// caseQuery holds the flags that are shared by the commands that read one case.
 type caseQuery struct {
 	district, at string
-	viewer       string // the officer who asks; "" is the database's operator
-	entry        int    // a sequence number in the case's journal; 0 means none
+	viewer       string // --as: the officer whose access rights apply; "" shows everything
+	entry        int    // --entry: show the case as of this journal entry; 0 if not given
 }
 
 func (q *caseQuery) add(app *app, cmd *cobra.Command) {
@@ -131,7 +132,8 @@ func (q *caseQuery) add(app *app, cmd *cobra.Command) {
 	cmd.MarkFlagsMutuallyExclusive("at", "entry")
 }
 
-// resolve makes the session ask as the flags say, and returns the ref of the case that the user typed.
+// resolve applies the flags --district, --as and --entry to the session. It returns the case reference to use in
+// queries, which is either the CASE argument as typed or the case's ID.
 func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) (ref string, err error) {
 	if err := s.within(ctx, &q.district); err != nil {
 		return "", err
@@ -151,13 +153,15 @@ func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) (ref 
 	return ref, nil
 }
 
-// switchToViewer makes the session ask as the officer of --as, and returns a ref by which they can find the case.
+// switchToViewer implements --as for a query about one case: the session then shows only what the named officer may
+// see. The typed parameter is the CASE argument. The caller must use the returned reference to look up the case from
+// then on. It is either the typed text or the case's ID.
 func (q *caseQuery) switchToViewer(ctx context.Context, s *session, typed string) (ref string, err error) {
 	district, id, err := s.locate(ctx, typed, q.viewer)
 	if errors.Is(err, errs.ErrNotFound) {
-		// locate does not find a confidential case that is hidden from the viewer, and takes a plain name for an
-		// officer of the case's district. An auditor of another district may thus still find the case when asking as
-		// themselves. If viewAs fails too, the error about the case is the one that is returned below.
+		// The case may be confidential. locate looked for the viewer in the case's own district, but the viewer may be
+		// an auditor from another district who is allowed to see it. So switch to the viewer's rights, and let the
+		// caller search again. If that fails too, report the case as not found.
 		if err := s.viewAs(ctx, q.district, q.viewer); err == nil {
 			return typed, nil
 		}
@@ -169,9 +173,9 @@ func (q *caseQuery) switchToViewer(ctx context.Context, s *session, typed string
 	if err := s.viewAs(ctx, district, q.viewer); err != nil {
 		return "", err
 	}
-	// A viewer written as district:officer may be at another district's desk, which cannot look up a case by the end
-	// of its number, and so needs the id. Any other viewer looks up what was typed again, with their own rights, because
-	// locate found the case as the operator. If they may not see it, the error then quotes what they typed, not the id.
+	// An officer from another district, written as "district:officer", may be unable to find the case by the last
+	// digits of its number. So return the ID. For other viewers, keep the typed text, so that an error about a hidden
+	// case does not quote the ID.
 	if strings.Contains(q.viewer, ":") {
 		return id, nil
 	}

@@ -34,8 +34,8 @@ safe to run the command again.`),
 			if err := app.PrintResult(doc, err); err != nil {
 				return err
 			}
-			// Status 1 tells a script that cases were left with the officer. A dry run was only asked to list what
-			// would happen, and has done so.
+			// Exit with status 1, so that a script learns that the officer still has cases. A dry run succeeds, because
+			// it only had to list what would happen.
 			if len(doc.Refused) > 0 && !reassignment.DryRun {
 				return cli.ErrRejected
 			}

@@ -22,16 +22,18 @@ func caseReopenCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// addReceivedFlag adds the flag that states the earlier receipt of a case to open.
+// addReceivedFlag adds the flag --received, which backdates a new case to the time when its application arrived on
+// paper.
 func addReceivedFlag(app *app, cmd *cobra.Command, received *string) {
 	app.Flags(cmd).Add(received, "--received TIME", "Record that the case was received on paper at this earlier time (needs a reason)")
 }
 
-// printReceiptPreview says what the earlier receipt of a case to open would do. It reports no errors: if the opening is
-// refused, OpenCase says why.
+// printReceiptPreview is called just before a case is opened with --received, which says that the papers arrived at an
+// earlier time. It shows the effect of that backdating on standard error. It ignores errors, because opening the case
+// will report them.
 func (s *session) printReceiptPreview(ctx context.Context, opening engine.Opening) {
 	if s.isInFuture(ctx, opening.At) {
-		_ = s.engine.Advance(ctx, opening.At) // a real clock cannot be moved, which OpenCase reports
+		_ = s.engine.Advance(ctx, opening.At) // fails on a real clock, which OpenCase then reports
 	}
 
 	doc, err := s.OpeningOptions(ctx, opening)

@@ -34,19 +34,22 @@ func caseRequestCmd(app *app) *cobra.Command {
 	add.Add(&flags.due, "--due DATE", "Extend the open request to this date, or set the due date of a new request for a unit's opinion")
 	add.Add(flags.setter(engine.KeyUnit), "--unit UNIT", "Send the request to this unit, if its role is bound to several units")
 	add.Add(&flags.recalls, "--recall", "Recall the request, if it is optional for the case")
-	// Each of these belongs to another action: extending or asking for advice, making a declared request, or recalling.
+	// Each flag selects a different action: --due extends a request or asks a unit for its opinion, --unit sends a
+	// request that the procedure declares, and --recall recalls a request.
 	cmd.MarkFlagsMutuallyExclusive("due", "unit", "recall")
 	return cmd
 }
 
-// requestFlags are the flags of case request.
+// requestFlags holds the flags of `motcua case request`.
 type requestFlags struct {
 	*commandFlags
-	due     string // as it was typed
+	due     string // --due, as the user typed it
 	recalls bool
 }
 
-// request sends the command about the request args[1] to the case args[0].
+// request implements `motcua case request`, which manages the requests that a case sends to other offices. Depending on
+// the flags, it sends a request, extends the request's due date, or recalls the request. The case is args[0], and the
+// name of the request is args[1].
 func (f *requestFlags) request(ctx context.Context, s *session, args []string) error {
 	switch {
 	case f.recalls:
@@ -58,9 +61,10 @@ func (f *requestFlags) request(ctx context.Context, s *session, args []string) e
 		return s.printRefusal(err)
 	}
 	f.Input[engine.KeyRequest] = args[1]
-	f.Input[engine.KeyDue] = f.due // the engine takes "" as absent
+	f.Input[engine.KeyDue] = f.due // the engine treats "" as absent
 
-	// --due either extends an open request or asks for advice. The extension is tried first.
+	// The flag --due has two meanings. If the request is already open, the flag extends it. Otherwise the flag sets the
+	// due date of a new request for another office's opinion. Try the extension first.
 	result, err := s.Do(ctx, f.ref, f.Command)
 	if f.Event == engine.ExtendRequest && mayMeanAdvice(err) {
 		f.Event = engine.AskRequest
@@ -69,8 +73,12 @@ func (f *requestFlags) request(ctx context.Context, s *session, args []string) e
 	return s.printAnswer(ctx, result, err)
 }
 
-// mayMeanAdvice reports whether an extension failed in a way that leaves --due its other meaning: no such request is
-// open, or --id is that of another command, as when the one that asked for advice is retried.
+// mayMeanAdvice helps `motcua case request --due` to choose between its two meanings: extending an open request, or
+// asking another office for advice by that date. The command tries the extension first, and passes the resulting error.
+// mayMeanAdvice reports whether the command should now try asking for advice.
+//
+// It returns true if there is no open request to extend. It also returns true for a conflict, because the same --id may
+// already have been used to ask for advice.
 func mayMeanAdvice(err error) bool {
 	if refused, ok := errors.AsType[*errs.RefusedError](err); ok {
 		return refused.Detail.Code == casefile.CodeNoSuchTransition

@@ -29,10 +29,11 @@ func cataloguePublishCmd(app *app) *cobra.Command {
 	}
 }
 
-// catalogueFiles reads the procedure files of a folder. It skips other kinds of YAML file, such as a calendar or a
-// district that is kept beside them. `catalogue publish` fills the catalogue that all districts share, so the files are
-// marked as national: publishing them requires the status codes of the national portal even from the operator, who is
-// exempt from that rule for other files, such as one given to `case open`.
+// catalogueFiles reads the procedure files in a folder, and skips other YAML files such as calendars. It returns an
+// error if the folder has no procedures.
+//
+// The files are meant to be published for all districts, so catalogueFiles sets IsNational on each. Publishing then
+// checks that every state of a Vietnamese procedure has a status code for the national portal.
 func catalogueFiles(folder string) ([]source.File, error) {
 	if !isFolder(folder) {
 		return nil, cli.BadInput("no such folder: %q", folder)
@@ -55,7 +56,7 @@ func catalogueFiles(folder string) ([]source.File, error) {
 	return files, nil
 }
 
-// procedurePaths replaces each folder among some paths with its procedure files.
+// procedurePaths returns a copy of args in which each folder is replaced by the paths of the procedure files in it.
 func procedurePaths(args []string) (paths []string, err error) {
 	for _, arg := range args {
 		if !isFolder(arg) {

@@ -14,8 +14,9 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// completions has a function for each placeholder that the shell can complete. It collects the ids that a district has,
-// with their titles.
+// completions says how to find the shell completion candidates for each placeholder in a usage line, such as UNIT in
+// "--unit UNIT". Each function collects the candidates of one district. It stores a candidate as titles[id] =
+// description.
 var completions = map[string]func(d *view.District, titles map[string]string){
 	"DISTRICT": func(d *view.District, titles map[string]string) { titles[d.District] = d.Title },
 	"PROCEDURE": func(d *view.District, titles map[string]string) {
@@ -37,10 +38,11 @@ var completions = map[string]func(d *view.District, titles map[string]string){
 	},
 }
 
-// anyProcedure is the placeholder for a file or the name of a shipped procedure.
+// anyProcedure is the placeholder, in usage lines, for an argument that is either a file or a procedure's name.
 const anyProcedure = "FILE|PROCEDURE"
 
-// addCompletions lets the shell complete the flags and arguments of cmd and of the commands below it.
+// addCompletions sets up shell completion for the flags and arguments of cmd and all its subcommands. The candidates
+// depend on the placeholder in the usage text, such as UNIT in "--unit UNIT".
 func (a *app) addCompletions(cmd *cobra.Command) {
 	for _, sub := range cmd.Commands() {
 		a.addCompletions(sub)
@@ -55,7 +57,7 @@ func (a *app) addCompletions(cmd *cobra.Command) {
 		complete := func(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 			return a.complete(cmd, placeholder)
 		}
-		_ = cmd.RegisterFlagCompletionFunc(flag.Name, complete) // fails only if the flag has a completion already
+		_ = cmd.RegisterFlagCompletionFunc(flag.Name, complete) // fails only if the flag already has a completion
 	})
 
 	// The usage line names the arguments after the command, as in "show [DISTRICT]".
@@ -64,7 +66,7 @@ func (a *app) addCompletions(cmd *cobra.Command) {
 		return
 	}
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-		// Cobra's default lets the shell offer files, which suits the further arguments of a usage such as "FILE...".
+		// Let the shell offer files for any further arguments, which suits a usage such as "FILE...".
 		if len(args) >= len(placeholders) {
 			return nil, cobra.ShellCompDirectiveDefault
 		}
@@ -72,8 +74,9 @@ func (a *app) addCompletions(cmd *cobra.Command) {
 	}
 }
 
-// complete returns the values of a placeholder. Those from the database are narrowed by --district, unless that flag is
-// repeatable. It reports no errors, because they would garble the line that the user is typing.
+// complete returns the shell completion candidates for a placeholder in a usage line, such as UNIT or OFFICER. If the
+// user has already typed --district, the candidates come only from that district. Errors are ignored, because printing
+// them would garble the line that the user is typing.
 func (a *app) complete(cmd *cobra.Command, placeholder string) (values []string, _ cobra.ShellCompDirective) {
 	if placeholder == anyProcedure { // a file is valid too, so the shell may offer files
 		return procedures.Names(), cobra.ShellCompDirectiveDefault
@@ -86,14 +89,15 @@ func (a *app) complete(cmd *cobra.Command, placeholder string) (values []string,
 	ctx := cmd.Context()
 	s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly)
 	if err != nil {
-		// There may be no database yet. The shell then behaves as if motcua had no completion, and offers files.
+		// There may be no database yet, so fall back to the shell's default of offering files.
 		return nil, cobra.ShellCompDirectiveDefault
 	}
 	defer s.close()
 
-	district, _ := cmd.Flags().GetString("district") // "" if the command has no such string flag
-	_ = s.within(ctx, &district)                     // an unknown district narrows nothing
-	doc, _ := s.Districts(ctx)                       // a failure leaves nothing to offer
+	// "" if the command has no --district, or if that flag takes a list
+	district, _ := cmd.Flags().GetString("district")
+	_ = s.within(ctx, &district) // an unknown district is ignored
+	doc, _ := s.Districts(ctx)   // on failure there are no candidates
 
 	titles := map[string]string{}
 	for i := range doc.Districts {

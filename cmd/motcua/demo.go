@@ -18,11 +18,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// demo is `motcua demo`.
+// demo holds the flags of `motcua demo`, which simulates a few weeks of work in an invented city.
 type demo struct {
 	*app
 	sample city.Demo
-	keep   bool // --db was given
+	keep   bool // --db was given, so the city is saved in that database
 }
 
 func demoCmd(app *app) *cobra.Command {
@@ -52,11 +52,12 @@ func demoCmd(app *app) *cobra.Command {
 
 func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 	ctx := cmd.Context()
-	// d.DB has a value even without the flag, and that may be the real database. Only an explicit --db gets the city.
+	// Write to the database only if --db was given explicitly. d.DB has a default, which may be the real database.
 	d.keep = cmd.Flags().Changed("db")
 
 	var st store.Store = memory.New(memory.Config{Virtual: true})
-	// Without attachments, no applicant could ask for a result online, and the city would not be the served one.
+	// Provide an attachment store even in memory. Without it, applicants could not ask for results online, and the
+	// simulation would differ from that of `motcua serve --demo`.
 	var attachments store.Attachments = &memory.Attachments{}
 	if d.keep {
 		if attachments, err = d.Attachments(d.DB); err != nil {
@@ -90,13 +91,14 @@ func (d *demo) run(cmd *cobra.Command, _ []string) (err error) {
 	if err := d.Print(doc); err != nil {
 		return err
 	}
-	if !d.JSON { // the suggestions are for a person at a terminal, and not for a script
+	if !d.JSON { // the suggestions are meant for people, not scripts
 		d.printNextSteps(doc.Story)
 	}
 	return nil
 }
 
-// summarise describes the city after the simulation.
+// summarise builds the report that `motcua demo` prints after simulating a city. It includes each district's figures,
+// and one example case.
 func (d *demo) summarise(
 	ctx context.Context, operator *engine.Client, st store.Store, stats city.Stats,
 ) (render.Demo, error) {
@@ -133,20 +135,21 @@ func (d *demo) summarise(
 		return render.Demo{}, err
 	}
 	for _, district := range districts {
-		doc.Entries += int(district.Log) // the position of a log's last entry is its number of entries
+		doc.Entries += int(district.Log) // the position of a log's last entry equals its number of entries
 	}
 	return doc, nil
 }
 
-// printNextSteps suggests commands to try. They go to standard error, so that the text on standard output does not
-// depend on where the city is kept.
+// printNextSteps suggests commands for exploring the city that `motcua demo` has simulated. The story parameter is the
+// example case to suggest, and may be nil. The suggestions go to standard error, so that standard output does not
+// depend on where the city is stored.
 func (d *demo) printNextSteps(story *render.Story) {
 	var dbFlag string
 	switch {
-	case !d.keep: // the city must first be simulated again, into a file
+	case !d.keep: // the city was only in memory, so it must be simulated again into a file
 		dbFlag = " --db city.db"
 		fmt.Fprintf(d.Err, "\n%s\n  motcua demo --seed %d%s\n", d.Tr("Try next:"), d.sample.Seed, dbFlag)
-	case cli.IsPostgres(d.DB): // the address may contain a password
+	case cli.IsPostgres(d.DB): // do not print the URL, which may contain a password
 		fmt.Fprintf(d.Err, "\n%s\n", d.Tr("Try next, with MOTCUA_DB set to that URL:"))
 	default:
 		dbFlag = " --db " + shellQuote(d.DB)
@@ -165,7 +168,7 @@ func (d *demo) printNextSteps(story *render.Story) {
 	fmt.Fprintf(d.Err, "  motcua audit replay%s\n", dbFlag)
 }
 
-// shellQuote quotes a file name if a shell needs that.
+// shellQuote quotes s for a POSIX shell, unless it contains only safe characters.
 func shellQuote(s string) string {
 	if regexp.MustCompile(`[^\w./-]`).MatchString(s) {
 		return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"

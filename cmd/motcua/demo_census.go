@@ -10,13 +10,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// maxCensusCases is the size of the largest city that gets a census.
+// maxCensusCases is the largest number of cases for which addCensus lists the open cases.
 const maxCensusCases = 50_000
 
-// addCensus adds to an overview what only the cases themselves tell: the counts by status, and all overdue cases. It
-// must list the open cases of each district in full, so it leaves a large city as it is.
+// addCensus adds two things to the overview report of the demo: each district's open cases counted by status, and the
+// list of all overdue cases. This requires listing every open case, so addCensus does nothing if the city may have more
+// than maxCensusCases cases.
 func addCensus(ctx context.Context, operator *engine.Client, city *report.City) error {
-	// Behind counts the latest entries that the overview does not include yet. Each may have opened a case.
+	// Behind counts the recent entries that the overview does not include yet. Each of them may have opened a case.
 	if city.Cases+city.Behind > maxCensusCases {
 		return nil
 	}
@@ -33,7 +34,7 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 		}
 		divideOpen(district, open.Cases)
 
-		// Details fills in Delay.
+		// Details is needed to fill in Delay.
 		overdue, err := client.Cases(ctx, view.Query{Open: true, AnyOverdue: true, Details: true})
 		if err != nil {
 			return err
@@ -48,13 +49,14 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 	return nil
 }
 
-// divideOpen divides the applications among the open cases of a district by their status.
+// divideOpen counts how many of a district's open cases are being worked on, waiting or suspended, and stores the
+// counts in district. It counts only applications, and not the requests that offices send to each other.
 func divideOpen(district *report.DistrictCount, open []view.ListedCase) {
 	var working, waiting, suspended int
 	for _, c := range open {
 		switch {
 		case !c.IsApplication:
-		case c.Suspended: // it may be in a state of waiting too, and is counted once
+		case c.Suspended: // checked first, because a suspended case may also be waiting
 			suspended++
 		case c.WaitsFor != nil:
 			waiting++

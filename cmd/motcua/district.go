@@ -25,7 +25,7 @@ func districtShowCmd(app *app) *cobra.Command {
 		Example: "  motcua district show phuong-hoan-kiem",
 		Args:    cobra.MaximumNArgs(1),
 		RunE: app.query(&at, func(ctx context.Context, s *session, names []string) error {
-			// Without a name, the session is not confined, and all districts are shown.
+			// Without an argument, show all districts.
 			if len(names) > 0 {
 				if err := s.within(ctx, &names[0]); err != nil {
 					return err

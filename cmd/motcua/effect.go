@@ -9,7 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 )
 
-// changeProgress starts the bar for the rehearsal of a change, or for the change itself.
+// changeProgress starts a progress bar for a change to the configuration of districts, or for a dry run of such a
+// change.
 func (s *session) changeProgress(isDryRun bool) cli.Progress {
 	if isDryRun {
 		return s.app.Progress(1, s.app.Tr("Checking the change"))
@@ -17,15 +18,18 @@ func (s *session) changeProgress(isDryRun bool) cli.Progress {
 	return s.app.Progress(1, s.app.Tr("Checking and recording the change"))
 }
 
-// printEffect prints what a change does.
+// printEffect prints what a configuration change does to each district, preceded by any warnings.
+//
+// The change may take a procedure back to an earlier version, while open cases still follow the newer version.
+// printEffect then also suggests the command that migrates those cases.
 func (s *session) printEffect(effect admin.Effect) error {
 	s.warn(effect.Warnings)
 	if err := s.app.Print(effect); err != nil {
 		return err
 	}
 
-	// A district that goes back to an earlier version has probably found a fault, and its open cases stay on the faulty
-	// one.
+	// Going back to an earlier version usually means that the newer version is faulty, so suggest migrating its open
+	// cases. Skip the districts in which the change is only scheduled.
 	isScheduled := func(d admin.DistrictEffect) bool { return d.On != nil }
 	effect.Districts = slices.DeleteFunc(slices.Clone(effect.Districts), isScheduled)
 	for _, v := range render.EffectVersions(effect) {

@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
-// eventLogCmd groups the commands for event logs of other systems.
+// eventLogCmd builds `motcua eventlog`, the group of commands that analyse event logs from other systems.
 func eventLogCmd(app *app) *cobra.Command {
 	return cli.Group("eventlog", app.Tr("Analyse event logs of other systems"), logAnalyseCmd(app))
 }

@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// logAnalyse is `motcua eventlog analyse`. Flags that need no parsing are bound to the request directly.
+// logAnalyse holds the flags of `motcua eventlog analyse`. Flags that need no parsing are stored directly in the
+// embedded AnalysisRequest.
 type logAnalyse struct {
 	*app
 	eventlog.AnalysisRequest
@@ -80,7 +81,8 @@ func (l *logAnalyse) parseTimeFormat(typed string) error {
 	return nil
 }
 
-// completeRequest fills in the parts of the request that must be parsed or read from files.
+// completeRequest finishes l.AnalysisRequest before an event log is analysed. It converts the flags that were stored as
+// text, and loads the mapping file, the calendar and the detection rules that the flags name.
 func (l *logAnalyse) completeRequest(cmd *cobra.Command, args []string) (err error) {
 	if l.JSON && cmd.Flags().Changed("thread") {
 		return cli.BadInput("--thread draws a picture and cannot be used with --json; use --case with --json instead")
@@ -103,14 +105,15 @@ func (l *logAnalyse) completeRequest(cmd *cobra.Command, args []string) (err err
 	if l.Calendar, err = l.Mapping.LoadCalendar(l.calendar, loadCalendar); err != nil {
 		return err
 	}
-	// The detectors run only for --findings, so without it the indicators are not needed.
+	// The indicators (detection rules) are needed only for --findings.
 	if l.findingsFile != "" {
 		l.Indicators, err = loadIndicators(l.indicators)
 	}
 	return err
 }
 
-// missingPolicies has the values of --missing.
+// missingPolicies maps the values of the flag --missing to their meanings. An imported event log may have events that
+// do not say which unit did the work, and the flag chooses how to treat them.
 var missingPolicies = map[string]eventlog.MissingPolicy{
 	"skip":  eventlog.SkipMissing,
 	"break": eventlog.BreakAtMissing,
@@ -121,7 +124,7 @@ func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 	var page eventlog.AnalysisPage
 	if l.findingsFile == "" {
 		page, err = l.analyse()
-	} else { // findings are written as they are found
+	} else { // write each finding as soon as it is found
 		err = cli.WriteFile(l.findingsFile, func(w io.Writer) (err error) {
 			lines := cli.NewJSONEncoder(w)
 			l.Finding = func(f eventlog.Finding) error { return cli.WriteError(l.findingsFile, lines.Encode(f)) }
@@ -133,7 +136,7 @@ func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 		return err
 	}
 
-	// Times that cannot be parsed do not stop the analysis. The first one is shown as a warning.
+	// Times that cannot be parsed do not stop the analysis. Warn about the first of them.
 	if unreadable := page.Times.First; unreadable != nil {
 		fmt.Fprintln(l.Err, l.File+": "+unreadable.Text().In(l.Lang))
 	}
@@ -141,7 +144,7 @@ func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 		fmt.Fprintln(l.Err, l.Tr("Warning: the column %q holds times but was not used. If each row has a start and an end, name them with --start-column and --time-column.", column))
 	}
 
-	// --thread and --case set the same field, so only the flags tell whether a picture was asked for.
+	// --thread and --case set the same field, so check which flag was given.
 	if !cmd.Flags().Changed("thread") {
 		return l.Print(page)
 	}
@@ -153,11 +156,12 @@ func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 	return err
 }
 
-// analyse analyses the log, and writes the file of --cases if there is one.
+// analyse reads and analyses the event log, and returns the report to print. If --cases was given, it also writes the
+// figures of each case to that CSV file.
 func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 	var table *eventlog.CaseTable
 	if l.casesFile != "" {
-		// The table keeps its rows in temporary files, whose failures are reported under the name given to --cases.
+		// The table buffers its rows in temporary files. Report their errors under the file name given with --cases.
 		if table, err = eventlog.NewCaseTable(l.UnitRules()); err != nil {
 			return eventlog.AnalysisPage{}, cli.WriteError(l.casesFile, err)
 		}
@@ -175,7 +179,8 @@ func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 	if table == nil { // --cases was not given
 		return page, nil
 	}
-	// The file is grouped by unit rule, but the log is read only once, so the table has held the rows back until now.
+	// Write the file only now. The flag --unit may be repeated, and the file groups its rows by each value. The log is
+	// read just once, so the rows arrive mixed.
 	err = cli.WriteFile(l.casesFile, func(w io.Writer) error {
 		return cli.WriteError(l.casesFile, table.Write(w, page.Figures))
 	})
@@ -185,7 +190,7 @@ func (l *logAnalyse) analyse() (page eventlog.AnalysisPage, err error) {
 	return page, nil
 }
 
-// readLog analyses the log while a bar shows the progress.
+// readLog opens the event log and analyses it, showing a progress bar meanwhile.
 func (l *logAnalyse) readLog() (eventlog.AnalysisPage, error) {
 	in, size, err := l.OpenInput(l.File)
 	if err != nil {
@@ -202,13 +207,13 @@ func (l *logAnalyse) readLog() (eventlog.AnalysisPage, error) {
 	return page, nil
 }
 
-// withFileName adds the log's name to an error, unless that is a [cli.ExitError], which has its own message and exit
-// status.
+// withFileName adds the event log's file name to an error from the analysis. It returns a [cli.ExitError] unchanged,
+// because such an error already has its final message and exit status.
 func (l *logAnalyse) withFileName(err error) error {
 	if _, isFinal := errors.AsType[*cli.ExitError](err); isFinal {
 		return err
 	}
-	// A translated text already tells the user what went wrong, so only the file's name is put before it.
+	// A translated error is already worded for the user, so only prefix it with the file's name.
 	if translated, ok := errors.AsType[i18n.Error](err); ok {
 		return cli.BadInput("%s: %v", l.File, translated.Text())
 	}

@@ -19,7 +19,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Commands accept a procedure, a calendar or a framework as a file or by its shipped name.
+// This file loads procedures, calendars and indicator sets. A user can give each of them as a file, or by the name of a
+// version that is built into the program.
 
 func isFile(path string) bool {
 	info, err := os.Stat(path)
@@ -42,10 +43,12 @@ func pathExists(path string) bool {
 	return err == nil
 }
 
-// isPath reports whether an argument refers to a file and not to a name.
+// isPath reports whether a command-line argument should be treated as a path instead of a name. It returns true for an
+// existing file, and for any argument that contains a dot, a slash or a backslash.
 func isPath(arg string) bool { return isFile(arg) || strings.ContainsAny(arg, `./\`) }
 
-// yamlFiles returns the YAML files of a folder, sorted, or none if the folder cannot be read.
+// yamlFiles returns the sorted paths of the YAML files directly inside a folder. It returns nil if the folder cannot be
+// read.
 func yamlFiles(folder string) (files []string) {
 	entries, _ := os.ReadDir(folder)
 	for _, e := range entries {
@@ -56,7 +59,10 @@ func yamlFiles(folder string) (files []string) {
 	return files
 }
 
-// lookupInFolder looks a procedure up in a folder: in NAME.yaml, or else in any file that declares that name.
+// lookupInFolder returns a function that finds the YAML text of a procedure or a calendar in a folder.
+//
+// Given NAME, the function returns the file NAME.yaml if it exists. Given NAME@VERSION, or if there is no such file, it
+// searches the folder's YAML files for one that declares the procedure.
 func lookupInFolder(folder string) source.Lookup {
 	others := lookupInFiles(yamlFiles(folder)...)
 	return func(name string) ([]byte, error) {
@@ -69,12 +75,14 @@ func lookupInFolder(folder string) source.Lookup {
 	}
 }
 
-// lookupInFiles looks procedures up in files, by NAME or NAME@VERSION, and skips the unreadable files. NAME alone finds
-// the first file that declares it. The files are read once, on first use, because a folder may hold those of a whole
-// province. Asking for a NAME@VERSION that two files declare gives a [source.DuplicateError].
+// lookupInFiles returns a function that finds a procedure's YAML text among the named files. The function takes NAME or
+// NAME@VERSION. For NAME alone, it returns the first file that declares the procedure. If two files declare the
+// requested NAME@VERSION, it returns a [source.DuplicateError].
+//
+// There may be very many files, so they are read only once, on first use. Unreadable files are skipped.
 func lookupInFiles(names ...string) source.Lookup {
-	found := map[string]source.File{} // by NAME and NAME@VERSION
-	duplicates := map[string]error{}  // by NAME@VERSION
+	found := map[string]source.File{} // keyed by both NAME and NAME@VERSION
+	duplicates := map[string]error{}  // keyed by NAME@VERSION
 
 	readFiles := sync.OnceFunc(func() {
 		for _, name := range names {
@@ -87,7 +95,7 @@ func lookupInFiles(names ...string) source.Lookup {
 				continue
 			}
 
-			// A faulty file counts under whatever name could be read. Its faults are reported when it is compiled.
+			// Index an invalid file under whatever name could be parsed. Its errors are reported when it is compiled.
 			definition := source.Read(file.Text).Definition
 			versioned := definition.Name + "@" + strconv.Itoa(definition.Version)
 			if other, exists := found[versioned]; exists {
@@ -98,7 +106,7 @@ func lookupInFiles(names ...string) source.Lookup {
 				}
 			}
 
-			// The first file keeps the bare name, so the caller chooses among versions by the order of the files.
+			// The bare name refers to the first file, so the order of the files decides between versions.
 			found[versioned] = file
 			if _, exists := found[definition.Name]; !exists {
 				found[definition.Name] = file
@@ -115,12 +123,14 @@ func lookupInFiles(names ...string) source.Lookup {
 	}
 }
 
-// procedureFile returns a procedure for the engine, which looks up the procedures that it refers to in its folder.
+// procedureFile wraps the text of a procedure file for the engine. If the procedure refers to other procedures, the
+// engine will look for them in the file's folder.
 func procedureFile(path string, text []byte) source.File {
 	return source.File{Name: path, Text: text, Beside: lookupInFolder(filepath.Dir(path))}
 }
 
-// parsedProcedure is the result of reading a procedure. The machine is nil if the definition has errors.
+// parsedProcedure is a procedure file that has been parsed and compiled. The machine field is nil if the file has
+// errors; diagnostics then describes them.
 type parsedProcedure struct {
 	text        []byte
 	machine     *procedure.Machine
@@ -128,8 +138,11 @@ type parsedProcedure struct {
 	diagnostics source.Diagnostics
 }
 
-// readProcedureFile reads a procedure. The procedures that it refers to are looked up in its folder, then in given,
-// then in the shipped catalogue.
+// readProcedureFile reads, compiles and lints a procedure file. It returns an error only if the file cannot be read;
+// problems in the content are in the result's diagnostics.
+//
+// If the procedure refers to other procedures, they are looked up in the file's folder, then with the given lookups,
+// and finally among the built-in procedures.
 func readProcedureFile(file string, given ...source.Lookup) (parsedProcedure, error) {
 	text, err := cli.ReadFile(file)
 	if err != nil {
@@ -142,7 +155,9 @@ func readProcedureFile(file string, given ...source.Lookup) (parsedProcedure, er
 	return parsed, nil
 }
 
-// readProcedure reads a file, or the shipped procedure of that name. The error lists all faults of the definition.
+// readProcedure loads and compiles a procedure without using the database. The argument is a file or the name of a
+// built-in procedure, and an existing file takes precedence. If the procedure is invalid, the error lists all its
+// errors.
 func readProcedure(arg string) (parsed parsedProcedure, err error) {
 	shipped, errNotShipped := procedures.Load(arg)
 	switch {
@@ -163,7 +178,8 @@ func readProcedure(arg string) (parsed parsedProcedure, err error) {
 	return parsed, nil
 }
 
-// loadCalendar returns the shipped calendar of that name, or else reads the name as a file.
+// loadCalendar returns the built-in working calendar with the given name. If there is none, it treats the name as the
+// path of a calendar file.
 func loadCalendar(name string) (*calendar.Calendar, error) {
 	shipped, shippedErr := procedures.Calendar(name)
 	if _, isUnknown := errors.AsType[*procedures.UnknownError](shippedErr); !isUnknown {
@@ -172,7 +188,7 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 
 	text, err := cli.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) || name == "" {
-		return nil, shippedErr // there is no such file either, so report an unknown name
+		return nil, shippedErr // no such file either, so report the name as unknown
 	}
 	if err != nil {
 		return nil, err
@@ -180,7 +196,8 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 	return source.Calendar(name, text)
 }
 
-// loadIndicators returns the shipped framework of that name, or else reads the name as a file.
+// loadIndicators returns the built-in indicator set (rules that detect problems in cases) with the given name. If there
+// is none, it treats the name as the path of a file.
 func loadIndicators(name string) (*finding.IndicatorSet, error) {
 	shipped, err := report.IndicatorSet(name)
 	if !errors.Is(err, errs.ErrNotFound) {
@@ -194,7 +211,9 @@ func loadIndicators(name string) (*finding.IndicatorSet, error) {
 	return report.ReadIndicatorSet(name, text)
 }
 
-// firstOf returns a lookup that tries each lookup in turn, until one has a text. It ignores the errors of the others.
+// firstOf combines several functions that look up a file by name. The combined function tries them in order, and
+// returns the result of the first that finds a text, even if that result includes an error. If none finds a text, it
+// returns os.ErrNotExist.
 func firstOf(lookups ...source.Lookup) source.Lookup {
 	return func(name string) ([]byte, error) {
 		for _, lookup := range lookups {

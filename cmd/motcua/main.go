@@ -55,5 +55,5 @@ usage or input (including errors that procedure lint finds), and 3 if the databa
 	},
 }
 
-// app adds the helpers of this program to those that it shares with motcua-lab.
+// app extends [cli.App], which is shared with the program motcua-lab, with the methods that only motcua needs.
 type app struct{ *cli.App }

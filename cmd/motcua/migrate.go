@@ -37,9 +37,10 @@ If the URL contains a password, put it in MOTCUA_DB. Other users of the machine 
 	return cmd
 }
 
-// migrate creates or upgrades --db, and describes it. With virtual, a new database gets a virtual clock.
+// migrate creates the database named by --db, or upgrades its schema, and prints a summary. If virtual is true, a newly
+// created database gets a virtual clock, which moves only when a command advances it.
 func (a *app) migrate(ctx context.Context, virtual bool) error {
-	created := a.IsStoreMissing(ctx) // asked first, because opening creates the database
+	created := a.IsStoreMissing(ctx) // check first, because opening creates the database
 	st, err := a.OpenStore(ctx, a.DB, cli.Migrate, virtual)
 	if err != nil {
 		return err
@@ -54,7 +55,7 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 	if upgradable, ok := st.(interface{ WasUpgraded() bool }); ok {
 		doc.Upgraded = upgradable.WasUpgraded()
 	}
-	// A virtual clock stands still until it is moved, so the user needs to be told where it is.
+	// Show the time of a virtual clock, because it stands still until it is advanced.
 	if isVirtual {
 		doc.Now = &now
 	}
@@ -65,7 +66,8 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 			return cli.Failed(err, "cannot read the PostgreSQL server's settings")
 		}
 
-		// JSON shows an empty list for a server without warnings, and no list for SQLite, which has no server to check.
+		// Start with an empty list, so that JSON distinguishes a PostgreSQL server without warnings from SQLite, which
+		// has no list.
 		doc.Warnings = []render.ServerSetting{}
 		for _, setting := range warnings {
 			doc.Warnings = append(doc.Warnings, render.ServerSetting{

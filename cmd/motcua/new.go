@@ -20,14 +20,15 @@ import (
 
 var validName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
-// skeletonFunc returns the text of a new file, and the command to suggest next, to which the file's name is appended.
+// skeletonFunc generates the text of a starter file for a command such as `motcua procedure new`. The next result is
+// the command to suggest afterwards, such as "procedure lint "; the caller appends the file's name.
 type skeletonFunc func(name string) (text []byte, next string, err error)
 
-// starterFunc is a [skeletonFunc] for a file that depends on the country, which the name of a calendar tells. isPlain
-// asks for a file in English that has nothing of Viet Nam.
+// starterFunc is like [skeletonFunc], for a file whose content depends on the country. The calendar parameter names the
+// country's working calendar. If isPlain is true, the file must be in English and contain nothing specific to Viet Nam.
 type starterFunc func(name, calendar string, isPlain bool) (text []byte, next string, err error)
 
-// procedureNewCmd writes a commented procedure that passes lint.
+// procedureNewCmd builds `motcua procedure new`, which writes a commented starter procedure that passes lint.
 func procedureNewCmd(app *app) *cobra.Command {
 	return app.newStarterVerb(app.Tr("Create NAME.yaml with a starter procedure"),
 		func(name, _ string, isPlain bool) ([]byte, string, error) {
@@ -38,15 +39,17 @@ func procedureNewCmd(app *app) *cobra.Command {
 		})
 }
 
-// calendarNewCmd writes a calendar of two years with the holidays of Viet Nam, or of ten without any for another zone.
+// calendarNewCmd builds `motcua calendar new`, which writes a starter working calendar. By default the calendar covers
+// two years, and has the holidays of Viet Nam. With another country's --zone, it covers ten years, and the user must
+// fill in the holidays.
 func calendarNewCmd(app *app) *cobra.Command {
 	firstYear := wallClock().Year()
 	var zone string
 	skeleton := func(name string) ([]byte, string, error) {
 		next := fmt.Sprintf("calendar show %d --calendar ", firstYear)
-		// Naming the zone of Viet Nam is the same as naming none, so that the user still gets its holidays.
+		// Treat Viet Nam's own zone as the default, so that the user still gets its holidays.
 		if zone != "" && zone != "Asia/Ho_Chi_Minh" && zone != "Asia/Saigon" {
-			// The rest of the file is a fixed template, so a failure is put down to the zone and the year.
+			// The rest of the file is a fixed template, so an error can only come from the zone or the year.
 			text, err := procedures.ZonedCalendarSkeleton(name, app.Lang, firstYear, zone)
 			if err != nil {
 				return nil, "", cli.BadInput("there is no time zone %q in %d; use an IANA name, such as Europe/London", zone, firstYear)
@@ -54,7 +57,7 @@ func calendarNewCmd(app *app) *cobra.Command {
 			return text, next, nil
 		}
 
-		// This fails for a year that the national calendar lacks, and for which no holidays can be proposed.
+		// This fails if the national calendar does not cover a year, and that year's holidays cannot be predicted.
 		text, err := procedures.CalendarSkeleton(name, app.Lang, firstYear)
 		if err != nil {
 			return nil, "", cli.BadInput("there is no built-in list of holidays for %d and the following year", firstYear)
@@ -68,8 +71,11 @@ func calendarNewCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// districtNewCmd writes a small district that uses the procedures and the calendar in the current folder. The calendar
-// defaults to the national one, and the procedures to certified copies, except that a plain file needs its own.
+// districtNewCmd builds `motcua district new`, which writes the configuration file for a small starter district. The
+// district uses the procedures and the calendar in the current folder, or else built-in Vietnamese defaults.
+//
+// The built-in procedures do not suit other countries. To get an English file for another country, the user must first
+// put a procedure in the folder.
 func districtNewCmd(app *app) *cobra.Command {
 	return app.newStarterVerb(app.Tr("Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
 		func(name, calendar string, isPlain bool) ([]byte, string, error) {
@@ -88,7 +94,7 @@ func districtNewCmd(app *app) *cobra.Command {
 // proceduresInFolder returns the procedures in the current folder that parse without errors.
 func proceduresInFolder() (found []*procedure.Definition) {
 	for _, file := range yamlFiles(".") {
-		text, _ := os.ReadFile(file) // an unreadable file is no procedure
+		text, _ := os.ReadFile(file) // an unreadable file is skipped below
 		definition, _, diags := source.Parse(file, text)
 		if diags.Err() == nil && definition.Name != "" {
 			found = append(found, definition)
@@ -97,7 +103,12 @@ func proceduresInFolder() (found []*procedure.Definition) {
 	return found
 }
 
-// newStarterVerb is newFileCommand for a file that depends on the country.
+// newStarterVerb builds a "new NAME" subcommand that writes a starter file, such as `motcua procedure new`. The short
+// parameter is the subcommand's one-line help.
+//
+// The file's content depends on the country, which is inferred from a working calendar. The subcommand uses the
+// calendar named by --calendar, or else a calendar in the current folder, or else Viet Nam's. If neither the country
+// nor the user's language is Vietnamese, it asks the starter function for a plain English file.
 func (a *app) newStarterVerb(short string, starter starterFunc) *cobra.Command {
 	var chosen string
 	cmd := a.newFileCommand(short, func(name string) ([]byte, string, error) {
@@ -113,10 +124,12 @@ func (a *app) newStarterVerb(short string, starter starterFunc) *cobra.Command {
 	return cmd
 }
 
-// calendarInFolder returns the file of a calendar that a district file in the current folder can name, or "".
+// calendarInFolder returns the name of a working calendar's file in the current folder, or "" if there is none. A
+// calendar called NAME counts only if its file is NAME.yaml, because that is where a district's configuration looks for
+// it.
 func calendarInFolder() (found string) {
 	for _, file := range yamlFiles(".") {
-		text, _ := os.ReadFile(file) // an unreadable file is no calendar
+		text, _ := os.ReadFile(file) // an unreadable file is skipped below
 		cal, err := source.Calendar(file, text)
 		if err != nil {
 			continue
@@ -128,7 +141,9 @@ func calendarInFolder() (found string) {
 	return found
 }
 
-// newFileCommand builds the command `new` of a noun, which writes the file that skeleton returns.
+// newFileCommand builds a "new NAME" subcommand, such as `motcua calendar new`. The subcommand calls skeleton to
+// generate a starter file, writes the file as NAME.yaml, and suggests what to run next. It never overwrites a file. The
+// short parameter is the one-line help.
 func (a *app) newFileCommand(short string, skeleton skeletonFunc) *cobra.Command {
 	return &cobra.Command{
 		Use:   "new NAME",
@@ -136,7 +151,7 @@ func (a *app) newFileCommand(short string, skeleton skeletonFunc) *cobra.Command
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			name := strings.TrimSuffix(args[0], ".yaml")
-			// The name also goes into the file, where a procedure's name may have at most 64 characters.
+			// The name is also used inside the file, where a procedure's name is limited to 64 characters.
 			if !validName.MatchString(name) || len(name) > 64 {
 				return cli.BadInput("invalid name %q; use lower-case letters, digits and -, such as «certified-copy»", name)
 			}
@@ -156,7 +171,7 @@ func (a *app) newFileCommand(short string, skeleton skeletonFunc) *cobra.Command
 	}
 }
 
-// writeNew writes a file, unless it exists.
+// writeNew creates a file with the given text. It returns an error if the file already exists.
 func writeNew(file string, text []byte) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if errors.Is(err, fs.ErrExist) {

@@ -58,7 +58,8 @@ e-mail address is set in the district file.`),
 	return cmd
 }
 
-// parseTopics parses a list of topics with commas or spaces between them.
+// parseTopics splits a list of notification topics, such as "digest,reminder", at commas and spaces. It does not
+// validate the topics.
 func parseTopics(typed string) (topics []view.Topic) {
 	for topic := range strings.FieldsSeq(strings.ReplaceAll(typed, ",", " ")) {
 		topics = append(topics, view.Topic(topic))

@@ -25,7 +25,8 @@ func procedureCmd(app *app) *cobra.Command {
 		procedureNewCmd(app), procedureImportCmd(app), procedureSchemaCmd(app))
 }
 
-// languageTopic is `motcua help language`.
+// languageTopic builds the help topic `motcua help language`, which prints the reference for the syntax of procedure
+// files.
 func languageTopic(app *app) *cobra.Command {
 	withoutFences := strings.NewReplacer("```yaml\n", "", "```\n", "")
 	return &cobra.Command{
@@ -48,8 +49,11 @@ func procedureSchemaCmd(app *app) *cobra.Command {
 	}
 }
 
-// findProcedure is [session.findVersion] for a command that needs no database, so one that cannot be opened counts as
-// none. The note is that of [session.versionNote].
+// findProcedure loads the procedure that a command-line argument refers to, for commands that also work without a
+// database. The argument is a file or a name. A name is looked up in the database if the database can be opened, and
+// then among the built-in procedures.
+//
+// The note result is a warning to print if the version is published but not in force; see [session.versionNote].
 func (a *app) findProcedure(ctx context.Context, arg string) (found view.Procedure, note string, err error) {
 	if !isPath(arg) {
 		if s, err := a.tryOpen(ctx, a.DB, cli.ReadOnly); err == nil {
@@ -68,30 +72,31 @@ func (a *app) findProcedure(ctx context.Context, arg string) (found view.Procedu
 	return view.NewProcedure(parsed.machine, parsed.definition), "", nil
 }
 
-// versionNote returns lines for standard error about a published version that no district runs: that it is withdrawn,
-// and which version is in force instead, as far as either applies. They keep a person from taking the version shown for
-// the one that new cases follow. Like other advice for a person, they are left out with --json.
+// versionNote returns a note for the user if the procedure version being shown is published, but no district uses it
+// for new cases. The note says whether the version has been withdrawn, and which version is in force instead. It
+// returns "" if there is nothing to say, and always with --json.
 func (s *session) versionNote(ctx context.Context, shown view.Procedure) (note string) {
 	if s.app.JSON {
 		return ""
 	}
 
-	all, _ := s.Procedures(ctx) // the procedure is shown even without its note
+	all, _ := s.Procedures(ctx) // on an error, the procedure is shown without a note
 	i := slices.IndexFunc(all.Procedures, func(listed view.CatalogueVersion) bool {
 		return listed.Procedure == shown.Procedure && listed.Version == shown.Version
 	})
 	if i < 0 {
-		return "" // it is shipped but not published, or the catalogue could not be read
+		return "" // built in but not published, or the catalogue could not be read
 	}
 	listed := all.Procedures[i]
 	if isInForce := len(listed.Districts) > 0; isInForce {
-		return "" // new cases follow this version in at least one district
+		return "" // at least one district uses this version for new cases
 	}
 
 	if listed.IsWithdrawn {
 		note = s.app.Tr("Version %d is withdrawn.\n", shown.Version)
 	}
-	// Usual is the version that most districts run. It has no districts if the procedure is in force nowhere.
+	// Usual gives the version that most districts run. Its Districts is empty if the procedure is not in force
+	// anywhere.
 	if usual := all.Usual()[shown.Procedure]; len(usual.Districts) > 0 {
 		note += s.app.Tr("This is version %d; the version in force is %s@%d.\n",
 			shown.Version, shown.Procedure, usual.Version)
@@ -159,8 +164,8 @@ func procedureGraphCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// procedureLintCmd prints all faults of each file. It exits with 2 for an error, and with 1 for a warning under
-// --strict.
+// procedureLintCmd builds `motcua procedure lint`, which prints the errors and warnings in procedure files. The exit
+// status is 2 if there are errors. With --strict, it is 1 if there are only warnings.
 func procedureLintCmd(app *app) *cobra.Command {
 	strict := false
 	cmd := &cobra.Command{
@@ -175,8 +180,11 @@ func procedureLintCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// lintProcedures checks the procedures in some files and folders. An unreadable file that is named in args does not
-// stop the others. One inside a folder does, because a folder's files are read beforehand to pick out the procedures.
+// lintProcedures implements `motcua procedure lint`. It checks the procedure files and folders in args, and prints
+// their errors and warnings. If strict is true, warnings also make the command fail.
+//
+// If a file in args cannot be read, the other files are still checked. Folders are expanded first, however, and an
+// unreadable file in a folder stops the command at that point.
 func (a *app) lintProcedures(args []string, strict bool) error {
 	files, err := procedurePaths(args)
 	if err != nil {
@@ -187,7 +195,7 @@ func (a *app) lintProcedures(args []string, strict bool) error {
 	others := lookupInFiles(files...) // the files may refer to each other
 	for _, file := range files {
 		parsed, err := readProcedureFile(file, others)
-		// The error can only be that of reading the file. Faults in its content are in parsed.faults.
+		// An error means that the file could not be read. Problems in its content are in parsed.diagnostics.
 		if unreadable, ok := errors.AsType[*cli.ExitError](err); ok {
 			a.PrintError(err)
 			lint.AddUnreadable(file, unreadable.Message)

@@ -40,8 +40,8 @@ func recoverApproveCmd(app *app) *cobra.Command {
 			if dryRun {
 				return app.PrintResult(admin.For(s.Client).Approval(ctx))
 			}
-			// The second argument could tie the approval to what an earlier dry run showed. The command has no flag for
-			// that, and "" approves whatever waits now.
+			// The second argument can tie the approval to the result of an earlier dry run. This command has no flag
+			// for that, so pass "" to approve whatever is waiting now.
 			return app.PrintResult(admin.For(s.Client).Approve(ctx, ""))
 		}),
 	}
@@ -71,12 +71,14 @@ motcua recover approve.`),
 			}
 
 			doc, err := backup.BeginEpoch(ctx, s.engine, district)
-			// After an error, the rollback may not be recorded for every district, so approval is not suggested yet.
+			// Suggest approval only on success. After an error, the rollback may not have been recorded for every
+			// district.
 			if err == nil {
 				defer s.adviseOfApproval(ctx)
 			}
-			// Reopening a district cancels its move to another database, where it may still be active. This advice is
-			// given even after an error, because doc then holds the epochs that were begun before it.
+			// Reopening a district cancels its relocation to another database, where the district may still be active.
+			// Give this advice even after an error, because doc then lists the districts that were handled before the
+			// error.
 			if slices.ContainsFunc(doc.Epochs, view.Epoch.IsReopened) {
 				defer s.adviseOfReopening()
 			}
@@ -88,16 +90,19 @@ motcua recover approve.`),
 	return cmd
 }
 
-// adviseOfReopening says what is left to do after a move was called off.
+// adviseOfReopening prints the steps that remain after the user has cancelled a district's relocation to another
+// database.
 func (s *session) adviseOfReopening() {
 	s.advise("If the district has been active in another database, close it there with motcua backup --leave. This database lacks the cases and case numbers that were issued there. Before you approve this database, revoke the tokens that were revoked there.")
 }
 
-// adviseOfApproval says what an approval would do, and how to give it, if the database awaits one.
+// adviseOfApproval tells the user if the database is waiting for an administrator's approval. A database needs approval
+// after a restore or a rollback, and until then it sends no messages and accepts no API tokens. The advice explains how
+// to approve, what to do first, and what will happen afterwards.
 func (s *session) adviseOfApproval(ctx context.Context) {
 	doc, err := admin.For(s.Client).Approval(ctx)
 	if err != nil {
-		return // recover approve reports the error
+		return // `motcua recover approve` will report the error
 	}
 	if len(doc.Epochs) == 0 {
 		return

@@ -32,7 +32,9 @@ file in the same folder.`),
 	}
 }
 
-// confirmClock confirms the system clock with the date and time in args, and then does the work that is due.
+// confirmClock implements `motcua recover clock`. After the system clock has jumped, the engine rejects commands until
+// somebody confirms the time. The args are the date and time that the user read from another clock. Once the time is
+// confirmed, confirmClock runs the background work that is due.
 func confirmClock(ctx context.Context, sess *session, args []string) error {
 	app := sess.app
 	stated, err := sess.parseInstant(ctx, strings.Join(args, " "))
@@ -40,8 +42,8 @@ func confirmClock(ctx context.Context, sess *session, args []string) error {
 		return err
 	}
 
-	// A journal entry with a wrong date cannot be undone, so a SQLite database is first backed up next to its file.
-	// PostgreSQL has no such place for the copy, and its backup is left to the operator.
+	// A journal entry with a wrong date cannot be undone, so first back up a SQLite database next to its file.
+	// PostgreSQL has no such place for a copy, so its backup is left to the operator.
 	backUp := func(ctx context.Context) error {
 		if cli.IsPostgres(app.DB) {
 			return nil

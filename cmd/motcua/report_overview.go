@@ -28,7 +28,8 @@ func reportOverviewCmd(app *app) *cobra.Command {
 				return err
 			}
 
-			query.Rows = format == "xlsx" // the rows cost a read of the period's journals
+			// Request a row per case only for a workbook, because the rows require reading the period's journals.
+			query.Rows = format == "xlsx"
 			doc, err := report.For(s.Client).Overview(ctx, query)
 			switch {
 			case err != nil:

@@ -42,23 +42,24 @@ func restoreCmd(app *app) *cobra.Command {
 	return cmd
 }
 
-// backupPage is the size of a backup's pages, in bytes. SQLite notices a missing page, but fills up a partial one with
-// zeros.
+// backupPage is the page size of a backup, which is a SQLite file, in bytes. A backup whose size is not a multiple of
+// backupPage has been truncated. SQLite itself would miss a partial last page, because it pads that page with zeros.
 const backupPage = 4096
 
-// checkBackupFile refuses a backup that is missing, empty or cut short.
+// checkBackupFile returns an error if the backup file is missing, empty or truncated in the middle of a page. It looks
+// only at the file's size, not at its content.
 func checkBackupFile(file string) error {
 	info, err := os.Stat(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return cli.BadInput("there is no backup %q", cli.Redact(file))
 	}
 	if err != nil {
-		return nil // other problems show when the backup is opened
+		return nil // opening the backup will report any other problem
 	}
 
 	switch {
 	case !info.Mode().IsRegular():
-		return nil // only the size of a regular file says anything about its content
+		return nil // only a regular file has a meaningful size
 	case info.Size() == 0:
 		return cli.BadInput("the backup %q is an empty file; copy it again, or use an earlier one", file)
 	case info.Size()%backupPage != 0:
@@ -67,8 +68,11 @@ func checkBackupFile(file string) error {
 	return nil
 }
 
-// mayShareAttachments reports whether the folder of attachments of --db has files, or is also the default of a database
-// next to it other than the backup. It is false for a bucket.
+// mayShareAttachments reports whether another database may be using the same attachments folder as --db, so that a
+// restore can warn about it. It returns false if attachments are stored in a bucket.
+//
+// One sign of sharing is that the folder already has files. Another is a second .db file next to the default folder,
+// because that database would use the same default. The backup file that is being restored does not count.
 func (a *app) mayShareAttachments(backup string) bool {
 	place := a.AttachmentPlace(a.DB)
 	if attachments, _ := os.ReadDir(place); len(attachments) > 0 {
@@ -85,8 +89,10 @@ func (a *app) mayShareAttachments(backup string) bool {
 	})
 }
 
-// restore restores a backup into --db: one district, or all if district is "". It checks the backup before it opens
-// --db, so that a mistyped name leaves no database behind.
+// restore implements `motcua restore`. It copies the backup in file into the --db database, prints the result, and
+// tells the user what to do next. If district is not "", only that district is restored.
+//
+// The backup is checked before --db is created, so that a mistyped file name does not leave an empty database behind.
 func (a *app) restore(ctx context.Context, file, district string) error {
 	if err := checkBackupFile(file); err != nil {
 		return err
@@ -104,7 +110,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	if err != nil {
 		return err
 	}
-	// backup.Restore refuses an audit copy too, but by then --db has been created.
+	// Reject an audit copy now. backup.Restore would reject it too, but only after --db has been created.
 	if health.Backup.ForAudit {
 		return cli.BadInput("%q is an audit copy without personal values, and cannot be restored", file)
 	}
@@ -113,7 +119,7 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	if options.Attachments, err = a.Attachments(file); err != nil {
 		return err
 	}
-	mayShare := a.mayShareAttachments(file) // asked now, because the restore fills the folder
+	mayShare := a.mayShareAttachments(file) // check now, because the restore fills the folder
 
 	to, err := a.openForRestore(ctx, cli.KeepsVirtualClock(health))
 	if err != nil {
@@ -125,7 +131,8 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
 	result, epochs, err := backup.Restore(ctx, to.engine, from.store, options)
 	bar.Done()
-	// A restore is one transaction, which on Citus needs the owner's URL. Plain PostgreSQL does not return this error.
+	// A restore is a single transaction, which on Citus requires the database owner's URL. Plain PostgreSQL does not
+	// return this error.
 	if errors.Is(err, postgres.ErrNotOwner) {
 		return cli.BadInput("on Citus, only the database's owner can restore a backup; use the owner's URL instead of %q", cli.Redact(a.DB))
 	}
@@ -144,9 +151,11 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 			result.ExternalCases)
 		fmt.Fprintln(a.Err, warning.In(a.Lang))
 	}
-	// These warnings are for a database that replaces a lost one, or is a test copy. A single district may join a
-	// database in use, whose folder of attachments is expected to have files. The second warning is also left out for
-	// a repeated restore, which begins no epochs, because the first run may have filled the folder.
+	// Give these two warnings only for a full restore. A single district may be restored into a database that is in
+	// use, whose attachments folder is expected to have files.
+	//
+	// An empty epochs list means that the same restore was run before. That run may have filled the folder itself, so
+	// skip the second warning then.
 	if district == "" {
 		to.warnOfRescuedWork(health.Backup.At)
 		if mayShare && len(epochs) > 0 {
@@ -165,7 +174,8 @@ func (a *app) restore(ctx context.Context, file, district string) error {
 	return nil
 }
 
-// openForRestore opens --db, which it creates if necessary. With virtual, a new database gets a virtual clock.
+// openForRestore opens the --db database as the destination of a restore, and creates the database if necessary. If
+// virtual is true, a new database gets a simulated clock instead of the real one.
 func (a *app) openForRestore(ctx context.Context, virtual bool) (*session, error) {
 	attachments, err := a.Attachments(a.DB)
 	if err != nil {
@@ -183,8 +193,11 @@ func (a *app) openForRestore(ctx context.Context, virtual bool) (*session, error
 	return s, nil
 }
 
-// adviseAfterRestore says what is left to do about a district's other database, and about attachments. A repeated
-// restore begins no epochs, and only copies the attachments that were missing.
+// adviseAfterRestore prints the manual steps that remain after a restore. The user may have to close the district in
+// its old database, or copy attachments that are missing. The district parameter is "" if all districts were restored.
+//
+// A restore records a break in each district's history, called an epoch, and the epochs parameter lists them. The list
+// is empty if the user has repeated an earlier restore, which only copies missing attachments.
 func (s *session) adviseAfterRestore(district string, result backup.Result, epochs []view.Epoch) {
 	switch {
 	case slices.ContainsFunc(epochs, view.Epoch.IsReopened):
@@ -201,8 +214,10 @@ func (s *session) adviseAfterRestore(district string, result backup.Result, epoc
 	}
 }
 
-// warnOfRescuedWork warns if a [server.Rescued] file next to --db is newer than the restored backup. backupAt is zero
-// if the source was a live database.
+// warnOfRescuedWork prints a warning if a rescued file is newer than the backup that was just restored. A server writes
+// a rescued file, which is an emergency copy of its data, when its SQLite file is deleted or replaced while in use.
+//
+// backupAt is when the backup was made. It is zero if the source was a live database, and nothing is printed then.
 func (s *session) warnOfRescuedWork(backupAt time.Time) {
 	rescued, ok := server.FindRescued(s.app.defaultBackups(), s.app.DB)
 	if ok && !backupAt.IsZero() && rescued.At.After(backupAt) {

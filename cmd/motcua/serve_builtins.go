@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// enabledBuiltins returns the built-in events that --builtins selects. The result is never nil.
+// enabledBuiltins returns the names of the built-in commands, such as "claim" and "forward", that --builtins enables.
+// For "none" it returns an empty slice rather than nil, because openEngine treats nil as all.
 func (s *serve) enabledBuiltins() []string {
 	switch strings.Join(s.builtins, ",") {
 	case "", "all":
@@ -22,7 +23,7 @@ func (s *serve) enabledBuiltins() []string {
 	return s.builtins
 }
 
-// checkSettings returns the faults of the server's settings, including those of --builtins.
+// checkSettings validates the server's settings, including --builtins, and returns one message for each problem.
 func (s *serve) checkSettings() []i18n.Text {
 	diags := s.Check()
 	known := engine.AllBuiltins()
@@ -35,9 +36,13 @@ func (s *serve) checkSettings() []i18n.Text {
 	return diags
 }
 
-// checkBuiltinsChosen refuses to serve the database of a program that embeds the engine, unless --builtins is given.
-// Such a program may rely on commands being off. The database does not record which are, because a script that opened
-// it with a default Config would then turn them off for the whole office.
+// checkBuiltinsChosen guards against serving another program's database with the wrong built-in commands, such as
+// "forward". A Go program that embeds the engine may rely on some of those commands being disabled, but the server
+// enables them all by default. For such a database, checkBuiltinsChosen returns an error unless the operator has set
+// --builtins.
+//
+// The database deliberately does not record which commands are enabled. Otherwise any script that opened it with a
+// default engine.Config would disable them for everyone.
 func (s *serve) checkBuiltinsChosen(ctx context.Context, eng *engine.Engine) error {
 	if len(s.builtins) > 0 {
 		return nil

@@ -12,9 +12,14 @@ import (
 	"github.com/motcua/motcua/cmd/internal/server"
 )
 
-// listenHTTPS opens the address of --https, or returns nil if there is none to serve. Without --https, it opens port
-// 443 for --acme, or else may try 8443 for the office's network, where a failure is only printed. On the way it fills
-// in the defaults of s.HTTPS, s.Certificates and s.PublicURL. hasListen says that --listen was set.
+// listenHTTPS opens the HTTPS listener through which other machines reach the server. It returns nil if no such
+// listener is wanted. It fills in the defaults of s.HTTPS, s.Certificates and s.PublicURL.
+//
+// The address comes from --https. With only --acme, the port is 443.
+//
+// With neither flag, a server on a private network tries port 8443, so that colleagues can connect without any
+// configuration. A failure is then only printed. This attempt is skipped if the operator has set --listen, --public-url
+// or --certificate. The hasListen parameter reports whether --listen was set.
 func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logger) (*server.HTTPSListener, error) {
 	if s.HTTPS == server.Off {
 		return nil, nil
@@ -23,20 +28,20 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 	isDefault := s.HTTPS == "" && s.ACME == ""
 	switch {
 	case isDefault:
-		// Other machines are not served unasked if the operator has chosen how to serve, if this is a demo, in which
-		// anyone can sign in, or if the machine's address is not on a private network.
+		// Do not serve other machines by default if the operator has configured how to serve, or if this machine is not
+		// on a private network. Never do so for a demo, in which anyone can sign in.
 		isConfigured := hasListen || s.PublicURL != "" || s.Certificate != ""
 		if isConfigured || s.Demo || !server.OwnAddress().IsPrivate() {
 			return nil, nil
 		}
 		s.HTTPS = ":8443"
-	case s.HTTPS == "": // --acme is given without --https, and the authority must reach this port
+	case s.HTTPS == "": // only --acme is set, and the certificate authority connects to port 443
 		s.HTTPS = ":443"
 	}
 
 	if s.Certificates == "" {
 		s.Certificates = "motcua-certificates"
-		// The folder lies next to a SQLite file. With PostgreSQL there is no such file, so it is in the current folder.
+		// Put the folder next to the SQLite file. For PostgreSQL, use the working directory.
 		if !cli.IsPostgres(s.DB) {
 			s.Certificates = filepath.Join(filepath.Dir(s.DB), s.Certificates)
 		}
@@ -45,7 +50,7 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 	listener, err := s.ListenHTTPS(ctx, log)
 	if err != nil {
 		err = cli.Failed(err, "cannot serve other machines on %s", s.HTTPS)
-		if isDefault { // nobody asked for HTTPS, and this machine can still be served
+		if isDefault { // HTTPS was not requested, and users on this machine can still connect
 			s.PrintError(err)
 			return nil, nil
 		}
@@ -54,14 +59,19 @@ func (s *serve) listenHTTPS(ctx context.Context, hasListen bool, log *slog.Logge
 	return listener, nil
 }
 
-// announce says where the server is, so that a script can wait for the first line. With --json it prints addresses, to
-// which it adds that of the set-up if one is needed. A failure to print is ignored. It opens the browser after a double
-// click or, without --json, for the set-up on a desktop.
+// announce prints the server's URLs once the server is listening. With --json, it prints the addresses map instead of
+// text.
+//
+// A database without districts must first be set up on a web page. In that case setupLink is the one-time token for
+// that page; otherwise it is "". announce prints the page's URL too, and adds it to the map.
+//
+// announce also opens a browser if the program was started by a double click, or if set-up is needed and the machine
+// has a desktop.
 func (s *serve) announce(addresses map[string]string, setupLink string) {
 	local := addresses["url"]
 	remote := addresses["https_url"] // "" unless listenHTTPS has opened a listener
 	lines := []string{s.Tr("Running at ") + local}
-	// With --public-url the two addresses can be the same, and one line is then enough.
+	// With --public-url the two addresses may be equal. Print only one of them then.
 	if remote != "" && remote != local {
 		lines = append(lines, s.Tr("On other machines, open ")+remote)
 	}
@@ -77,7 +87,7 @@ func (s *serve) announce(addresses map[string]string, setupLink string) {
 		page += path
 		addresses["setup_url"] = page
 		lines = append(lines, "", s.Tr("There is no district yet. Set one up with this link, which works once and expires in three days:"), "  "+page)
-		// Without a desktop, the link must be opened on another machine. It is not repeated if it is the same.
+		// If this machine has no desktop, the user must open the link on another machine, so print the remote URL too.
 		if remote != "" && remote+path != page && !s.HasDesktop() {
 			lines = append(lines, s.Tr("or from another machine:"), "  "+remote+path)
 		}
@@ -88,15 +98,16 @@ func (s *serve) announce(addresses map[string]string, setupLink string) {
 	}
 	_ = s.PrintEither(addresses, strings.Join(lines, "\n")+"\n")
 
-	// --json suggests that a script has started the server, and it gets the link from the output.
+	// Do not open the set-up page with --json, which suggests that a script started the server.
 	canShowSetup := needsSetup && !s.JSON && s.HasDesktop()
 	if s.isClicked || canShowSetup {
 		go s.browse(page)
 	}
 }
 
-// browse opens an address through a private file, because other users can read the arguments of a browser.
+// browse opens the URL in address in the user's browser. The URL may contain a secret, and other users can read a
+// process's arguments. The browser is therefore given a private file that redirects to the URL.
 func (s *serve) browse(address string) {
 	page := fmt.Sprintf(`<!doctype html><title>motcua</title><meta http-equiv="refresh" content="0; url=%[1]s"><a href="%[1]s">motcua</a>`, html.EscapeString(address))
-	_ = cli.OpenBrowser([]byte(page)) // the address has been printed
+	_ = cli.OpenBrowser([]byte(page)) // if this fails, the user can open the printed URL by hand
 }

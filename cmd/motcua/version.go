@@ -26,10 +26,11 @@ func (a *app) printVersion(*cobra.Command, []string) error {
 	return a.PrintEither(b, b.line(a.Tr))
 }
 
-// release is the version that release/build.sh gives the program. It overrides the one that Go recorded.
+// release is the version number that release/build.sh sets at link time. If it is not "", it overrides the module
+// version that Go recorded in the binary.
 var release string
 
-// thisBuild describes the running program.
+// thisBuild returns the version and the git commit of the running program.
 func thisBuild() buildInfo {
 	info, ok := debug.ReadBuildInfo()
 	if ok && release != "" {
@@ -38,22 +39,22 @@ func thisBuild() buildInfo {
 	return describeBuild(info, sourceFolder())
 }
 
-// buildInfo describes the binary, for bug reports.
+// buildInfo identifies the binary. `motcua version` prints it for use in bug reports.
 type buildInfo struct {
-	Version  string `json:"version"`            // of the module; developmentVersion if Go recorded none
-	Revision string `json:"revision,omitempty"` // the commit
-	Modified bool   `json:"modified,omitempty"` // the checkout differs from that commit
-	// Checkout is set if the binary records no commit. Revision and Modified then describe
-	// this folder, from which it was built, as it is now.
+	Version  string `json:"version"`            // the module's version, or developmentVersion if none was recorded
+	Revision string `json:"revision,omitempty"` // the git commit
+	Modified bool   `json:"modified,omitempty"` // whether the source had uncommitted changes
+	// Checkout is the folder in which the binary was built. It is set only if the binary records neither a version nor
+	// a commit. Revision and Modified then describe the folder as it is now, which may differ from what was built.
 	Checkout string `json:"checkout,omitempty"`
 	Go       string `json:"go"`
 }
 
-// developmentVersion is the version of a build that records none.
+// developmentVersion is the version that is reported if the binary records no version.
 const developmentVersion = "0.7.0 (development)"
 
-// describeBuild reports what Go recorded in info, which is nil if the binary has no build information. If there is
-// neither a version nor a commit, as with -buildvcs=false, it asks git about source, the folder of the build.
+// describeBuild extracts the version and the git commit from info, which may be nil. If info has neither, as after a
+// build with -buildvcs=false, describeBuild asks git for the current commit of the source folder.
 func describeBuild(info *debug.BuildInfo, source string) buildInfo {
 	build := buildInfo{Version: developmentVersion, Go: runtime.Version()}
 	if info != nil {
@@ -71,8 +72,8 @@ func describeBuild(info *debug.BuildInfo, source string) buildInfo {
 		}
 	}
 
-	// A build with a version but no commit, as from `go install …@v0.5.1`, is identified by that version. The folder
-	// may have changed since the build, so it is consulted only if nothing else is known.
+	// Ask git only as a last resort, because the folder may have changed since the build. A version without a commit,
+	// as from `go install …@v0.5.1`, identifies the build well enough.
 	if build.Version == developmentVersion && build.Revision == "" {
 		if revision, modified, ok := readCheckout(source); ok {
 			build.Revision = revision
@@ -83,14 +84,15 @@ func describeBuild(info *debug.BuildInfo, source string) buildInfo {
 	return build
 }
 
-// sourceFolder returns the module's folder on the machine that built the binary. The path is
-// not absolute after -trimpath.
+// sourceFolder returns the module's root folder on the machine that built the binary. The path is not absolute if the
+// binary was built with -trimpath.
 func sourceFolder() string {
 	_, file, _, _ := runtime.Caller(0)
 	return filepath.Join(file, "..", "..", "..")
 }
 
-// readCheckout asks git about a folder. ok is false unless it is the top of a checkout.
+// readCheckout returns the commit that is checked out in folder, and whether there are uncommitted changes. ok is false
+// if folder is not the absolute path of the root of a git checkout, or if git fails.
 func readCheckout(folder string) (revision string, modified, ok bool) {
 	if !filepath.IsAbs(folder) || !pathExists(filepath.Join(folder, ".git")) {
 		return "", false, false
@@ -107,7 +109,8 @@ func readCheckout(folder string) (revision string, modified, ok bool) {
 	return strings.TrimSpace(string(head)), len(changes) > 0, true
 }
 
-// line returns b as one line, in the language that say chooses.
+// line formats b as the one-line output of `motcua version`. The tr function translates messages into the user's
+// language.
 func (b buildInfo) line(tr func(msg i18n.Msg, args ...any) string) string {
 	commit := "commit " + b.Revision[:min(12, len(b.Revision))]
 	if b.Modified {

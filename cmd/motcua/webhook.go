@@ -40,8 +40,8 @@ internal address, start the server with --allow-webhook.`),
 			}
 
 			s.advise("Webhook %s is added. Give this secret to the receiver; it is never shown again.", doc.ID)
-			// This command cannot see the server's --allow-webhook, so it mentions that flag if a sender without any
-			// allowed range would refuse the URL.
+			// This command cannot see the server's flags. Remind the user of --allow-webhook if a server without that
+			// flag would refuse the URL.
 			if httppost.NewSender(nil).Check(args[0]) != nil {
 				adviseAllowing(s)
 			}
@@ -71,12 +71,13 @@ func webhookListCmd(app *app) *cobra.Command {
 			}
 
 			doc, err := webhook.For(s.Client).List(ctx)
-			// The server refuses to post to an internal address that its --allow-webhook does not cover. A listed
-			// failure is text in the user's language, not an error value, so this one is recognised by its wording.
+			// Detect webhooks that failed because --allow-webhook does not cover their internal address. Compare the
+			// wording, because List returns each failure as translated text and not as an error value.
 			failedAsInternal := func(hook webhook.Webhook) bool {
 				return hook.Failure != nil && hook.Failure.Error == i18n.ErrorText(httppost.ErrInternal).In(app.Lang)
 			}
-			// After an error, doc holds the webhooks that were read before it, and the advice is given for those.
+			// Give the advice even if List failed, because doc still holds the webhooks that were read before the
+			// error.
 			if slices.ContainsFunc(doc.Webhooks, failedAsInternal) {
 				defer adviseAllowing(s)
 			}
@@ -103,20 +104,20 @@ func webhookChangeCmd(app *app) *cobra.Command {
 			return err
 		}
 
-		// This command cannot see the server's --allow-webhook, so it mentions that flag if a sender without any
-		// allowed range would refuse the new URL. Without --url there is none, and the address stays as it was.
+		// This command cannot see the server's flags. Remind the user of --allow-webhook if a server without that flag
+		// would refuse the new URL.
 		if change.URL != "" && httppost.NewSender(nil).Check(change.URL) != nil {
 			adviseAllowing(s)
 		}
 
-		// Without a new secret there is nothing to hand to the receiver, so the text is just a confirmation. Such a
-		// change is also how a webhook is taken over after its author has left, who may still know the secret.
+		// There is no new secret to print, so just confirm the change. The user may be taking the webhook over from
+		// somebody who has left, so point out that this person may still know the secret.
 		if !change.NewSecret {
 			defer s.advise("The secret is unchanged. If somebody who has left knows it, run motcua webhook change %s --new-secret.", id)
 			return app.PrintEither(doc, app.Tr("Webhook %s is changed.\n", id))
 		}
-		// Change retries at once, but a receiver that checks signatures refuses those posts until it has the new
-		// secret. So the user is told to retry again after handing it over.
+		// Change retries undelivered events at once, but the receiver rejects their signatures until it has the new
+		// secret. Tell the user to retry after handing the secret over.
 		s.advise("Webhook %s is changed. Give this secret to the receiver, and then run motcua webhook retry %[1]s. The secret is never shown again.", id)
 		return app.Print(doc)
 	})
@@ -166,7 +167,8 @@ Use this command to skip the delay after you have fixed the receiver.`),
 	})
 }
 
-// oneWebhookCmd completes a command whose argument is the id of a webhook.
+// oneWebhookCmd sets up cmd as a command that takes one webhook ID as its argument, and returns cmd. It adds an
+// optional --district flag. When the command is executed, it opens the database and calls run with the ID.
 func oneWebhookCmd(
 	app *app, cmd *cobra.Command, run func(ctx context.Context, s *session, id string) error,
 ) *cobra.Command {

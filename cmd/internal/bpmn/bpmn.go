@@ -1,9 +1,16 @@
-// Package bpmn draws a procedure as a BPMN 2.0 diagram, for people who work in BPMN tools.
+// Package bpmn exports a procedure as a BPMN 2.0 diagram, for people who work in BPMN tools. The motcua command calls
+// [Draw] when a user asks for a procedure's diagram in that format.
 //
-// A role is a lane, an open state a user task, a choice of moves an exclusive gateway, and a move
-// after some time a boundary timer. BPMN has no working time and no timers that span tasks, so the
-// process is not executable. Limits, timers, child cases, moves that stay in a state and
-// those that can end a case everywhere are in the documentation of their elements.
+// The parts of a procedure are drawn as follows:
+//
+//   - A role is a lane.
+//   - A state that is not final is a user task.
+//   - A choice between transitions is an exclusive gateway.
+//   - A transition that happens after some time is a boundary timer event.
+//
+// The diagram is not executable, because BPMN has neither working time nor timers that span several tasks. Time limits,
+// timers and child cases appear only as documentation text. So do transitions that stay in their state, and transitions
+// that can end a case from any state.
 package bpmn
 
 import (
@@ -17,29 +24,31 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// exit is a branch of a move that leads to a state.
+// exit is an arrow out of a state in the diagram. It stands for one branch of a transition.
 type exit struct {
 	label string
 	to    *procedure.State
 	back  bool
 }
 
-// timer is a move that time makes, with its branches.
+// timer is a transition that happens automatically after some time. It is drawn as a boundary timer event.
 type timer struct {
 	label string
 	exits []exit
 }
 
-// column is the opening or an open state, with the ways out of it.
+// column is a vertical slice of the diagram. It holds the task of one state, or the start event, and the arrows that
+// leave that node.
 type column struct {
-	state  *procedure.State // nil for the opening
+	state  *procedure.State // nil for the start event
 	lane   *lane
 	exits  []exit
 	timers []timer
 	notes  []string
 }
 
-// drawing is a diagram being made.
+// drawing holds the state of one call to [Draw]. The field named everywhere lists the transitions that the procedure
+// declares once for many states, such as a withdrawal.
 type drawing struct {
 	m          *procedure.Machine
 	lang       i18n.Lang
@@ -51,8 +60,8 @@ type drawing struct {
 	width      int
 }
 
-// Draw returns the XML of a compiled procedure and its definition. The same arguments always give
-// the same text.
+// Draw returns a procedure's diagram as a BPMN 2.0 XML document, with its texts in the given language. The machine m
+// must have been compiled from the definition d. The same arguments always give the same document.
 func Draw(m *procedure.Machine, d *procedure.Definition, lang i18n.Lang) string {
 	g := &drawing{m: m, lang: lang, everywhere: d.Everywhere}
 	g.addColumns()
@@ -61,8 +70,10 @@ func Draw(m *procedure.Machine, d *procedure.Definition, lang i18n.Lang) string 
 	return g.xml()
 }
 
-// addColumns makes a column for the opening and for each state that is not final. It finds them by following the moves
-// from the opening, since Compile rejects an unreachable state. A move leads to the right unless it closes a circle.
+// addColumns fills g.columns from left to right: first the start event, and then one column for each state that is not
+// final. The order makes every arrow point to the right, unless the arrow closes a cycle.
+//
+// A depth-first search from the start finds every state, because the procedure compiler rejects unreachable states.
 func (g *drawing) addColumns() {
 	seen := map[*procedure.State]bool{}
 
@@ -70,8 +81,7 @@ func (g *drawing) addColumns() {
 	var visit func(c *column) []*column
 	visit = func(c *column) []*column {
 		var ways [][]*column
-		// Moves that send the case back are followed last, so that the forward moves set the order of the states that
-		// both kinds lead to.
+		// Follow transitions that send the case back last, so that the forward transitions determine the order.
 		for _, back := range []bool{false, true} {
 			for _, e := range c.allExits() {
 				if e.back == back && !e.to.Final() && !seen[e.to] {
@@ -80,14 +90,15 @@ func (g *drawing) addColumns() {
 				}
 			}
 		}
-		slices.Reverse(ways) // a later way may join an earlier one, but not the other way round
+		slices.Reverse(ways) // a later path may lead into an earlier path, so it must stand further left
 		return append([]*column{c}, slices.Concat(ways...)...)
 	}
 
 	g.columns = visit(&column{exits: g.exitsOf(g.m.Open)})
 }
 
-// addLanes puts each column into the lane of its role. Lanes stand in the order in which their roles first appear.
+// addLanes creates a BPMN lane for each role that has a column, and assigns each column to its lane. The lanes are
+// ordered by their first column.
 func (g *drawing) addLanes() {
 	for _, c := range g.columns {
 		role := g.roleOf(c)
@@ -100,13 +111,14 @@ func (g *drawing) addLanes() {
 	}
 }
 
-// roleOf returns the role in whose lane a column stands.
+// roleOf returns the role in whose lane the column is drawn.
 func (g *drawing) roleOf(c *column) string {
 	if c.state != nil {
 		return c.state.Owner
 	}
 
-	// The opening goes to the first role that may open a case. The applicant and the parent case have no lane.
+	// Put the start event in the lane of the first role that may open a case. The applicant and the parent case may
+	// also open cases, but have no lane.
 	for _, by := range g.m.Open.By {
 		if g.m.Role(by) != nil {
 			return by
@@ -130,15 +142,16 @@ func (g *drawing) tr(msg i18n.Msg, args ...any) string {
 	return i18n.T(msg, args...).In(g.lang)
 }
 
-// columnOf sorts the moves of a state into exits, timers and notes.
+// columnOf builds the diagram's column for a state. Each transition of the state becomes arrows, a boundary timer
+// event, or a line in the task's documentation.
 func (g *drawing) columnOf(s *procedure.State) *column {
 	c := &column{state: s, notes: []string{s.Duty.In(g.lang), g.tr("Limit: %s", s.Within.Text())}}
 	for _, child := range s.Opens {
 		note := g.tr("Opens a child case: %s", child.Procedure)
-		if child.IsOpinion() { // its procedure has only a generated name, which would tell the reader nothing
+		if child.IsOpinion() { // the child's procedure has a generated name, which would tell the reader nothing
 			note = g.tr("Asks for the opinion of «%s» within %s", g.m.OfficeTitle(child.At), child.Within.Text())
 		}
-		if child.IsSteps() { // the child is only the request by which another office does this step
+		if child.IsSteps() { // the child case only asks another office to do this step
 			note = g.tr("At the office «%s»", s.Agency)
 		}
 		c.notes = append(c.notes, note)
@@ -147,12 +160,12 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 		exits := g.exitsOf(transition)
 		isEverywhere := slices.ContainsFunc(g.everywhere, func(d procedure.TransitionDef) bool { return d.Event == transition.Event })
 		switch {
-		// A move that leads to no state has no arrow. Neither has one that only ends the case and whose event is
-		// declared under "everywhere", because its arrow would be repeated at nearly every task.
+		// Draw no arrow for a transition that stays in the state. Also draw none for a transition that is declared
+		// under "everywhere" and only ends the case, because its arrow would be repeated at nearly every task.
 		case len(exits) == 0, isEverywhere && !slices.ContainsFunc(exits, func(e exit) bool { return !e.to.Final() }):
 			c.notes = append(c.notes, g.tr("Also possible: %s", transition.Title))
-		// A move that the passing of time makes is a boundary timer in BPMN. Other automatic moves, such as one that
-		// follows the end of a child case, are plain arrows.
+		// Only a transition that is triggered by time is a boundary timer event. Other automatic transitions, such as
+		// after the end of a child case, are plain arrows.
 		case transition.Automatic() && slices.Contains(timeTriggers, transition.After.Kind):
 			c.timers = append(c.timers, timer{transition.After.Text().In(g.lang), exits})
 		default:
@@ -182,7 +195,7 @@ func (g *drawing) exitsOf(transition *procedure.Transition) (exits []exit) {
 
 func escape(s string) string {
 	var b strings.Builder
-	_ = xml.EscapeText(&b, []byte(s)) // a Builder does not fail
+	_ = xml.EscapeText(&b, []byte(s)) // writing to a Builder cannot fail
 	return b.String()
 }
 
@@ -191,7 +204,7 @@ type xmlLines struct{ strings.Builder }
 
 func (x *xmlLines) line(format string, args ...any) { fmt.Fprintf(x, format+"\n", args...) }
 
-// xml writes the process, and then where each of its elements stands.
+// xml returns the complete BPMN document: the process, followed by its layout.
 func (g *drawing) xml() string {
 	var out xmlLines
 	out.line(xml.Header+`<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:bpmndi="http://www.omg.org/spec/BPMN/20100524/DI"`+
@@ -203,7 +216,8 @@ func (g *drawing) xml() string {
 	return out.String()
 }
 
-// writeProcess writes the pool and its process: the lanes, the nodes and the flows between them.
+// writeProcess writes the part of the BPMN document that describes the process: the pool, the lanes, the nodes and the
+// sequence flows. The coordinates are written separately, by writeDiagram.
 func (g *drawing) writeProcess(out *xmlLines) {
 	title := escape(g.m.Title.In(g.lang))
 	out.line(`  <collaboration id="collaboration"><participant id="pool" name="%s" processRef="process"/></collaboration>`, title)
@@ -238,7 +252,8 @@ func (g *drawing) writeLanes(out *xmlLines) {
 	out.line(`    </laneSet>`)
 }
 
-// write writes the node as an element of the process. A timer is attached to the task on whose edge it sits.
+// write writes the node's XML element in the BPMN process. A timer's node is written as a boundary event that is
+// attached to its task.
 func (n *node) write(out *xmlLines) {
 	isTimer := n.on != nil
 	attached := ""
@@ -262,7 +277,8 @@ func (n *node) write(out *xmlLines) {
 	out.line(`    </%s>`, n.kind)
 }
 
-// writeDiagram writes where each element of the process stands.
+// writeDiagram writes the layout part of the BPMN document: the bounds of every shape, and the waypoints of every
+// arrow.
 func (g *drawing) writeDiagram(out *xmlLines) {
 	out.line(`  <bpmndi:BPMNDiagram id="diagram"><bpmndi:BPMNPlane id="plane" bpmnElement="collaboration">`)
 	shape := func(id, attrs string, at, label box) {
@@ -284,7 +300,7 @@ func (g *drawing) writeDiagram(out *xmlLines) {
 
 	for _, f := range g.flows {
 		points := ""
-		// A route repeats a point where a bend has no length, as on the level way to the next task in the same lane.
+		// Drop repeated points. They occur where a segment has zero length, as in a straight arrow to the next task.
 		for _, p := range slices.Compact(f.points) {
 			points += fmt.Sprintf(`<di:waypoint x="%d" y="%d"/>`, p.x, p.y)
 		}
@@ -304,5 +320,6 @@ func (b box) labelXML() string {
 	return "<bpmndi:BPMNLabel>" + b.xml() + "</bpmndi:BPMNLabel>"
 }
 
-// laneID returns the id of a role's lane. An id in XML cannot hold the @ of rank@body.
+// laneID returns the XML id of a role's lane. It replaces the "@" in a role such as "head@tax", because an XML id
+// cannot contain that character.
 func laneID(role string) string { return "lane_" + strings.ReplaceAll(role, "@", ".") }

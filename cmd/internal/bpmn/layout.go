@@ -7,21 +7,24 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Each column holds one task. The way to the next column runs level with it, and every other way
-// out has a row below. A way to a distant task climbs in the gutter at the right of its column to
-// a track of its own, at the top of the target's lane. So no line crosses a shape.
+// This file computes the coordinates of the diagram. Each column holds one task. A task's first arrow leaves at the
+// height of the task, and every further arrow gets its own row below.
+//
+// An arrow to a distant task must not cross any shape. It therefore runs vertically in the gutter, the free strip at
+// the right of its column. It then runs horizontally along its own track, a line reserved at the top of the target's
+// lane.
 
 // Sizes, in pixels.
 const (
-	header      = 30 // of the pool, and of a lane
+	header      = 30 // width of the title strip of the pool, and of a lane
 	margin      = 20
 	taskWidth   = 170
 	taskHeight  = 100
 	eventSize   = 36
 	gatewaySize = 40
-	labelWidth  = 90 // the width at which tools wrap a label
+	labelWidth  = 90 // the width at which BPMN tools wrap a label
 	lineHeight  = 14
-	gap         = 12 // between tracks, and between lines in a gutter
+	gap         = 12 // distance between parallel arrows
 )
 
 type point struct{ x, y int }
@@ -34,21 +37,21 @@ func (b box) left() point   { return point{b.x, b.y + b.h/2} }
 func (b box) right() point  { return point{b.x + b.w, b.y + b.h/2} }
 func (b box) bottom() point { return point{b.x + b.w/2, b.y + b.h} }
 
-// textHeight estimates the height of a wrapped label.
+// textHeight estimates the height of a label in pixels, assuming that it wraps at 13 characters.
 func textHeight(s string) int { return lineHeight * (1 + len([]rune(s))/13) }
 
 type lane struct {
 	role      string
 	y, height int
 	tracks    int
-	level     int // the middle of its tasks
+	level     int // y coordinate of the centres of the lane's tasks
 }
 
 type node struct {
 	kind, id, name     string
 	notes              []string
 	lane               *lane
-	on                 *node // the task of a timer
+	on                 *node // for a boundary timer event, the task to which it is attached
 	incoming, outgoing []string
 	box
 	label box
@@ -61,8 +64,8 @@ type flow struct {
 	label    box
 }
 
-// place makes the nodes and flows. The height of a lane is known only once its contents are
-// drawn, so they are drawn twice.
+// place creates the diagram's nodes and arrows, and computes their coordinates. It makes two passes, because the height
+// of a lane is known only after its contents have been laid out once.
 func (g *drawing) place() {
 	for range 2 {
 		g.stackLanes()
@@ -80,8 +83,9 @@ func (g *drawing) place() {
 	}
 }
 
-// stackLanes puts the lanes below each other. Each gets the room that it needed in the previous pass, if there was one,
-// above its tasks for tracks and below them for rows.
+// stackLanes stacks the lanes from top to bottom before each layout pass. Each lane gets the room that its arrows and
+// labels needed in the previous pass, both above and below its tasks. In the first pass, each lane gets the minimum
+// height.
 func (g *drawing) stackLanes() {
 	y := 0
 	for _, l := range g.lanes {
@@ -100,7 +104,8 @@ func (g *drawing) addNode(c *column, kind, name string, at box) *node {
 	return n
 }
 
-// addEvent adds an event with its name below it.
+// addEvent adds a BPMN event that is centred on the given point, with its name as a label below. It enlarges the lane
+// if the label does not fit.
 func (g *drawing) addEvent(c *column, kind, name string, at point) *node {
 	n := g.addNode(c, kind, name, around(at, eventSize))
 	n.label = box{at.x - labelWidth/2, at.y + eventSize/2 + 4, labelWidth, textHeight(name)}
@@ -119,8 +124,9 @@ func (g *drawing) taskOf(s *procedure.State) *node {
 	return g.nodes[slices.IndexFunc(g.nodes, func(n *node) bool { return n.id == "state_"+s.Name })]
 }
 
-// placeColumn draws a column at the right edge of the drawing. It returns functions that draw its
-// flows to tasks, once those exist.
+// placeColumn lays out g.columns[i] at the right edge of the drawing, and widens the drawing. An arrow may lead to a
+// task that does not exist yet, so placeColumn returns functions that draw the arrows to tasks. Call them after all
+// columns are placed.
 func (g *drawing) placeColumn(i int) (later []func()) {
 	c := g.columns[i]
 	layout := &columnLayout{drawing: g, column: c, main: g.addMainNode(c), rowY: c.lane.level + margin}
@@ -132,7 +138,7 @@ func (g *drawing) placeColumn(i int) (later []func()) {
 	layout.labelX = layout.forkX + gatewaySize/2 + 6
 	layout.gutterX = layout.labelX + 2*labelWidth
 
-	// A single way to another task has no gateway, label or end event, so it needs no room.
+	// A single arrow to another task has no gateway, label or end event, so reserve no room for those.
 	endsCase := slices.ContainsFunc(c.exits, func(e exit) bool { return e.to.Final() })
 	if len(c.exits) < 2 && len(c.timers) == 0 && !endsCase {
 		layout.gutterX = layout.forkX
@@ -144,14 +150,15 @@ func (g *drawing) placeColumn(i int) (later []func()) {
 	return layout.later
 }
 
-// addMainNode adds the task of a column, or the start event for the opening, at the right edge of the drawing.
+// addMainNode adds a column's principal shape at the right edge of the drawing. The shape is the user task of the
+// column's state, or the start event if the column has no state.
 func (g *drawing) addMainNode(c *column) *node {
 	level := c.lane.level
 	if c.state == nil {
 		return g.addEvent(c, "startEvent", g.m.Open.Title.In(g.lang), point{g.width + eventSize/2, level})
 	}
 
-	width := max(taskWidth, 50*len(c.timers)+70) // its timers sit on its lower edge
+	width := max(taskWidth, 50*len(c.timers)+70) // leave room for the timers on the lower edge
 	task := g.addNode(c, "userTask", c.state.Title.In(g.lang), box{g.width, level - taskHeight/2, width, taskHeight})
 	task.id = "state_" + c.state.Name
 	task.notes = c.notes
@@ -165,15 +172,16 @@ type columnLayout struct {
 	main   *node            // the task, or the start event
 	next   *procedure.State // the state of the next column, or nil
 
-	forkX   int // the middle of the gateways
-	labelX  int // where the labels of flows begin
-	gutterX int // the first free line of the gutter
-	rowY    int // the latest row below the task
+	forkX   int // x coordinate of the centres of the gateways
+	labelX  int // x coordinate at which the labels of arrows begin
+	gutterX int // x coordinate of the next free vertical line at the right of the column
+	rowY    int // y coordinate of the lowest row of arrows so far
 
-	later []func() // each draws a flow to a task
+	later []func() // each function draws an arrow to a task
 }
 
-// drawExits draws the ways out of the main node. The one to the next column comes first, so that it runs level.
+// drawExits draws the arrows that leave the column's task or start event, except for the arrows of timers. An arrow to
+// the next column is drawn first, so that it gets the top row and the shortest route.
 func (l *columnLayout) drawExits() {
 	exits := slices.Clone(l.column.exits)
 	if len(exits) == 0 {
@@ -186,7 +194,8 @@ func (l *columnLayout) drawExits() {
 	l.drawChoice(l.main, exits, l.main.right())
 }
 
-// drawTimers draws the timers on the lower edge of the task, from right to left, each with its exits in new rows.
+// drawTimers draws the column's boundary timer events on the lower edge of its task, from right to left. The arrows of
+// each timer get new rows below the task.
 func (l *columnLayout) drawTimers() {
 	for i, t := range l.column.timers {
 		at := point{l.main.right().x - 30 - 50*i, l.main.bottom().y}
@@ -199,14 +208,17 @@ func (l *columnLayout) drawTimers() {
 	}
 }
 
-// nextRow adds a row that has room for a label above it, and returns its y.
+// nextRow reserves a row for one more arrow below the task, with room for the label above the arrow. It returns the
+// row's y coordinate.
 func (l *columnLayout) nextRow(label string) int {
 	l.rowY += max(textHeight(label)+margin, 80)
 	return l.rowY
 }
 
-// drawChoice draws the exits of from, which begin with the given points. Several exits get a gateway, with the first
-// exit level and the others below.
+// drawChoice draws the arrows from a node to the targets of the exits. The points are the first waypoints of the route.
+//
+// If there are several exits, the route leads to a new exclusive gateway. The first exit continues straight on from the
+// gateway, and each other exit gets a new row below.
 func (l *columnLayout) drawChoice(from *node, exits []exit, points ...point) {
 	if len(exits) == 1 {
 		l.drawExit(from, exits[0], points...)
@@ -222,14 +234,17 @@ func (l *columnLayout) drawChoice(from *node, exits []exit, points ...point) {
 	}
 }
 
-// drawExit draws an exit that runs to the right from the last of the points. A flow to a task is left for later,
-// because the task may not exist yet.
+// drawExit draws the arrow from a node to one target state. The arrow follows the given points, and then continues to
+// the right.
+//
+// If the target state is final, the arrow ends in a new end event. Otherwise drawExit only queues the arrow in l.later,
+// because the target's task may not exist yet.
 func (l *columnLayout) drawExit(from *node, way exit, points ...point) {
 	row := points[len(points)-1].y
 	lane := l.column.lane
 	lane.height = max(lane.height, row+margin-lane.y)
 
-	// An exit that leaves the main node directly is its only one, so it needs no label.
+	// An arrow that leaves the task without a gateway is the task's only exit, so it needs no label.
 	var name string
 	var label box
 	if from != l.main {
@@ -237,7 +252,7 @@ func (l *columnLayout) drawExit(from *node, way exit, points ...point) {
 		label = box{l.labelX, row - textHeight(name) - 4, labelWidth, textHeight(name)}
 	}
 
-	// Each exit that ends the case gets an end event of its own, so that it needs no line across the diagram.
+	// Give each exit that ends the case its own end event, to avoid long lines across the diagram.
 	if way.to.Final() {
 		end := l.addEvent(l.column, "endEvent", way.to.Title.In(l.lang), point{l.labelX + labelWidth + 44, row})
 		l.connect(from, end, name, label, append(points, end.left())...)
@@ -246,7 +261,7 @@ func (l *columnLayout) drawExit(from *node, way exit, points ...point) {
 
 	turn := point{l.gutterX, row}
 	l.gutterX += gap
-	// The level way to the next column has nothing in its path. Any other takes a track above the tasks, so that it
+	// Nothing is in the way of a top-row arrow to the next column. Route any other arrow above the tasks, so that it
 	// crosses no shape.
 	isDirect := row == lane.level && way.to == l.next
 	l.later = append(l.later, func() {
@@ -261,7 +276,9 @@ func (l *columnLayout) drawExit(from *node, way exit, points ...point) {
 	})
 }
 
-// takeTrack reserves a track above a task, and returns the points that lead along it from a gutter into the task's top.
+// takeTrack routes an arrow to a distant task without crossing other shapes. It reserves a track, which is a horizontal
+// line above the tasks in the target's lane. The returned waypoints join the track at x = gutterX, follow it, and then
+// lead down into the top of the task.
 func takeTrack(gutterX int, task *node) []point {
 	trackY := task.y - margin - task.lane.tracks*gap
 	task.lane.tracks++

@@ -9,10 +9,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// scheduleArrivals schedules a district's share of the random applications, day by day. A quiet district has none.
+// scheduleArrivals schedules about Config.Daily random applications per working day for a district, for the whole
+// simulation. Some of the cases simulate misconduct, or lawful behaviour that resembles it. A district that is marked
+// quiet gets no applications.
 func (c *City) scheduleArrivals(d *district) {
 	sites := c.sitesByFrequency(d)
-	if d.quiet || len(sites) == 0 { // it has no sites if it runs only confidential procedures and those of child cases
+	if d.quiet || len(sites) == 0 { // the district runs no procedure for which simulated people apply
 		return
 	}
 
@@ -24,12 +26,12 @@ func (c *City) scheduleArrivals(d *district) {
 		if isWorkingDay {
 			count = c.between(c.Daily-1, c.Daily+1)
 		}
-		if day/7 == rushWeek && !c.Live { // visitors would look for the cause of such a jump in the charts
+		if day/7 == rushWeek && !c.Live { // in a demo, visitors would look for the cause of such a jump in the charts
 			count *= 2
 		}
 
 		for range count {
-			// A scenario is played at a site where it is feasible, which may be in another district.
+			// A scenario needs a suitable procedure, so its case may be opened in another district.
 			if at, script, ok := c.drawScript(); ok {
 				c.scheduleArrival(at, midnight, script)
 			} else {
@@ -39,8 +41,9 @@ func (c *City) scheduleArrivals(d *district) {
 	}
 }
 
-// sitesByFrequency returns the sites of a district at which people apply. Each is repeated by the frequency of its
-// procedure, so that a uniform draw from the list is weighted.
+// sitesByFrequency returns a list from which to draw the procedure of a random application in a district. Each element
+// pairs the district with one of its procedures. Popular procedures appear several times, so that a uniform draw picks
+// them more often.
 func (c *City) sitesByFrequency(d *district) (sites []site) {
 	for _, p := range d.file.Procedures {
 		m := c.models[p.Name]
@@ -54,7 +57,9 @@ func (c *City) sitesByFrequency(d *district) (sites []site) {
 	return sites
 }
 
-// drawScript draws a scenario for the next case, and a site where it is feasible. It returns false for a routine case.
+// drawScript decides at random whether the next case tests the detection of misconduct. If so, it returns a script, and
+// a district and procedure that suit the script. The script simulates either misconduct or similar lawful behaviour.
+// drawScript returns false if the case is to be handled normally.
 func (c *City) drawScript() (at site, script func(*process), ok bool) {
 	if !c.chance(c.Rate + max(c.Rate, c.ControlRate)) {
 		return site{}, nil, false
@@ -66,8 +71,11 @@ func (c *City) drawScript() (at site, script func(*process), ok bool) {
 	return pick(c, places), c.scriptFor(k), true
 }
 
-// scheduleArrival schedules one application on a day: at the desk in office hours, or online between 06:00 and 23:00.
-// One that is meant for the desk is dropped if the desk is closed or has no available officer.
+// scheduleArrival schedules one application at a random time of day. The day is given by its first instant. The script
+// then handles the new case.
+//
+// The applicant applies either online between 06:00 and 23:00, or at the front desk during office hours. An application
+// at the desk is dropped if the office is closed or no officer is available.
 func (c *City) scheduleArrival(at site, midnight time.Time, script func(*process)) {
 	seconds := time.Duration(c.between(0, 59)) * time.Second
 	minutes := at.workingMinutes(midnight, midnight.AddDate(0, 0, 1))
@@ -88,7 +96,8 @@ func (c *City) scheduleArrival(at site, midnight time.Time, script func(*process
 	}
 }
 
-// receptionists returns the available officers who may open a case.
+// receptionists returns the officers who may open a case of this procedure in this district. An officer on leave still
+// counts if a substitute can act for them.
 func (at site) receptionists() (officers []string) {
 	for _, role := range at.Open.By {
 		for _, unit := range at.unitsOf(role) {
@@ -98,14 +107,18 @@ func (at site) receptionists() (officers []string) {
 	return officers
 }
 
-// application holds the applicant, the id of the case that this one follows, if any, and preset values.
+// application describes a case to be opened. The follows field is the ID of an earlier case that the new case
+// continues, or "". The values override the random inputs.
 type application struct {
 	applicant, follows string
 	values             map[string]any
 }
 
-// openCase opens a case and starts its process. If the engine refuses and no repair helps, it draws the values again.
-// After maxAttempts draws it drops the application silently. Any other failure is left in c.err.
+// openCase opens a case with random inputs on behalf of the actor. It then starts a coroutine in which the script
+// handles the new case.
+//
+// If the engine refuses the inputs, openCase tries new random inputs. It silently drops the application after
+// maxAttempts tries. Any other error is stored in c.err.
 func (c *City) openCase(at site, actor string, filed application, script func(*process)) {
 	opening := engine.Opening{
 		Procedure: at.Name,
@@ -118,7 +131,7 @@ func (c *City) openCase(at site, actor string, filed application, script func(*p
 	for range maxAttempts {
 		c.fillCommand(&opening.Command, at, at.Open, at.target(at.Open, ""))
 		maps.Copy(opening.Input, filed.values)
-		if c.Live { // visitors see the cases, so the applicants give their address and telephone number
+		if c.Live { // visitors of the demo see the cases, so add realistic contact details
 			for _, need := range at.Open.Contact {
 				opening.Input[need.Name] = contact(need.Name, c.applicants)
 			}
@@ -144,8 +157,8 @@ func (c *City) openCase(at site, actor string, filed application, script func(*p
 	}
 }
 
-// fieldsOf returns the values of the procedure's fields in an input. Another opening can repeat those, but not its
-// uploads, each of which can be used only once.
+// fieldsOf returns a copy of a command's input that has only the values of the procedure's data fields. The copy can be
+// used to submit the same application again. It omits uploaded documents, because an upload can be used only once.
 func fieldsOf(input map[string]any, at site) map[string]any {
 	fields := maps.Clone(input)
 	maps.DeleteFunc(fields, func(key string, _ any) bool { return at.Field(key) == nil })

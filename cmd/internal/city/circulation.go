@@ -8,7 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// circulationScenarios pass a case around.
+// circulationScenarios are the scenarios in which units pass a case around instead of working on it.
+//
+// Each row gives a detection rule, a script of misconduct that the rule should report, a lawful script that it should
+// not, and a test for suitable procedures.
 var circulationScenarios = []scenario{
 	{"ping-pong", pingPong, correctOnce, allowsReturns, nil},
 	{"ping-pong", disputeDraft, changeHands, allowsDraftDisputes, nil},
@@ -25,23 +28,28 @@ var circulationScenarios = []scenario{
 	{"passed-on", withdrawAndRefile, withdrawEarly, offers(withdraws), nil},
 }
 
-// returnsInLoop is how many returns make a loop even if the drafts are on paper.
+// returnsInLoop is the number of times that a case must be sent back to be reported as a loop, even if its drafts are
+// on paper.
 const returnsInLoop = 3
 
-// forwardsInLongRoute is how many forwards without work make a long route.
+// forwardsInLongRoute is the number of forwards without work at which a case is reported as "passed-on".
 const forwardsInLongRoute = 3
 
-// pingPong returns a case repeatedly; it comes back unchanged each time.
+// pingPong plays misconduct in which a unit sends a case back repeatedly, and the case comes back unchanged each time.
 func pingPong(p *process) {
 	p.bounce(returnsInLoop, afterReading)
 }
 
-// returnUnread is pingPong so fast that nobody can have read the case.
+// returnUnread plays misconduct in which two units send a case back and forth, so quickly that nobody can have read it.
 func returnUnread(p *process) {
 	p.bounce(returnsInLoop, withoutReading)
 }
 
-// bounce has two units send a case back and forth the given number of times, or once more.
+// bounce simulates misconduct: two units send the case back and forth. It records that the engine should report
+// "ping-pong", and blame the unit that sends the case back.
+//
+// The first argument is the number of round trips, to which one more may be added at random. The second gives the range
+// of the random wait before each transition.
 func (p *process) bounce(times int, d delay) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canBounce(p.current()) })
 	returner := p.latest.Assignee.Unit
@@ -57,7 +65,9 @@ func (p *process) bounce(times int, d delay) {
 	}
 }
 
-// advanceUntil makes main moves, each after a delay, until a condition holds.
+// advanceUntil moves the case along the procedure's normal path until its last argument, the stop condition, returns
+// true. Before each transition, it waits for a random time in the given range, and calls edit to adjust the command. It
+// aborts the script if the case ends or cannot advance.
 func (p *process) advanceUntil(d delay, edit func(*engine.Command), there func() bool) {
 	for p.require(p.latest.Outcome == ""); !there(); p.require(p.latest.Outcome == "") {
 		p.mustWait(d)
@@ -65,7 +75,8 @@ func (p *process) advanceUntil(d delay, edit func(*engine.Command), there func()
 	}
 }
 
-// correctOnce returns a case once, after reading it. It comes back complete.
+// correctOnce simulates lawful rework that the engine must not report as a loop. A unit reads the case and sends it
+// back once. The case is then resubmitted with all optional inputs filled in, which shows that work was done.
 func correctOnce(p *process) {
 	p.takeOnWhere(returnsCase)
 	p.spend(10, 40)
@@ -74,8 +85,9 @@ func correctOnce(p *process) {
 	p.mustMake(advances, p.addOptional)
 }
 
-// demandRework has the case returned to the same step three times, each time by another unit than the time before,
-// although it comes back complete. Every round brings progress, so it is a control.
+// demandRework simulates lawful rework that resembles a loop. The case is sent back to the same step three times, but
+// never twice in a row by the same unit. Each resubmission fills in all optional inputs, and so shows progress.
+// demandRework records that the engine must not report this as "ping-pong".
 func demandRework(p *process) {
 	lastReturner := ""
 	reworkedState := ""
@@ -84,7 +96,7 @@ func demandRework(p *process) {
 			return false
 		}
 		isAnotherUnit := p.latest.Assignee.Unit != lastReturner
-		// reworkedState is empty in the first round, whose return decides to which step the later ones must lead.
+		// The first round determines reworkedState, and the later rounds must send the case back to that state.
 		return isAnotherUnit && (reworkedState == "" || p.returnTarget() == reworkedState)
 	}
 
@@ -93,7 +105,7 @@ func demandRework(p *process) {
 		p.advanceUntil(afterReading, p.addOptional, anotherUnitCanReturn)
 		lastReturner = p.latest.Assignee.Unit
 		reworkedState = p.returnTarget()
-		if round == 0 { // the label begins with the first returner's visit, not with the steps that led there
+		if round == 0 { // start the label when the first unit got the case, not at the earlier steps
 			since = p.activeSince
 		}
 		p.mustWait(afterReading)
@@ -103,15 +115,19 @@ func demandRework(p *process) {
 	p.label(Label{Indicator: "ping-pong", From: since, Control: true})
 }
 
-// returnTarget returns the state to which the case can be returned.
+// returnTarget returns the state to which the case would go if it were sent back now. The current state must have a
+// transition that sends the case back.
 func (p *process) returnTarget() string {
 	return p.target(p.matchingTransitions(returnsCase)[0], p.latest.State)
 }
 
-// returnUntilRefused returns a case until the loop policy refuses. The policy does not count returns within one unit,
-// so those may make a loop without any refusal.
+// returnUntilRefused simulates misconduct: units keep sending a case back until the engine refuses. It needs a
+// procedure with a loop policy, which limits how often a case may be sent back.
+//
+// It records that the engine should report the refused unit for "ping-pong". The policy ignores returns within one
+// unit, so the same is recorded for any unit that sends the case back returnsInLoop times.
 func returnUntilRefused(p *process) {
-	visits := map[string][]time.Time{} // by unit, the start of each visit that ended in a return
+	visits := map[string][]time.Time{} // by unit: the start of each state visit that ended in a return
 	for {
 		p.advanceUntil(afterReading, p.addOptional, func() bool { return p.isWorkDue() && p.canMake(returnsCase) })
 		returner := p.latest.Assignee.Unit
@@ -120,7 +136,7 @@ func returnUntilRefused(p *process) {
 
 		p.mustWait(afterReading)
 		isRefused := !p.tryMake(returnsCase)
-		if p.returns > returnsBefore { // another branch of the move may lead to a ruling instead
+		if p.returns > returnsBefore { // another branch of the transition may have led to a ruling instead
 			visits[returner] = append(visits[returner], since)
 		}
 
@@ -136,7 +152,8 @@ func returnUntilRefused(p *process) {
 	}
 }
 
-// breakLoop bounces a case, and then a unit does the work.
+// breakLoop simulates misconduct: two units send a case back and forth, until one unit finally does the work. The case
+// then runs normally to its end.
 func breakLoop(p *process) {
 	p.bounce(returnsInLoop, afterReading)
 	p.mustWait(afterReading)
@@ -147,7 +164,8 @@ func breakLoop(p *process) {
 	routine(p)
 }
 
-// disputeDraft has two officers of one unit send a draft back and forth.
+// disputeDraft simulates misconduct: two officers of one unit send a draft back and forth. It records that the engine
+// should report their unit for "ping-pong".
 func disputeDraft(p *process) {
 	dispute := draftDispute{process: p}
 	since := p.activeSince
@@ -166,14 +184,19 @@ func disputeDraft(p *process) {
 	p.labelSince("ping-pong", since, p.latest.Assignee.Unit)
 }
 
-// draftDispute is the state of disputeDraft. Its two officers are those who hold the case in the first round.
+// draftDispute holds the state of a simulated dispute between two officers (see disputeDraft). In each round, the
+// drafter submits a draft and the checker sends it back. Rounds are counted from 0.
 type draftDispute struct {
 	*process
 	round            int
 	drafter, checker string
 }
 
-// reachChecker has an officer claim the case if nobody has, and reports whether the holder may now return the draft.
+// reachChecker is the stop condition for each round of a dispute, in which one officer (the drafter) submits a draft
+// and another (the checker) sends it back. It reports whether the case has reached the checker.
+//
+// If the case is unclaimed, reachChecker first has an officer claim it. It aborts the script if the drafter or the
+// checker has changed since the first round.
 func (d *draftDispute) reachChecker() bool {
 	if d.isWorkDue() && d.latest.Assignee.Officer == "" {
 		d.assignedOfficer = d.chooseOfficer()
@@ -188,14 +211,16 @@ func (d *draftDispute) reachChecker() bool {
 	return false
 }
 
-// requireAssignee records the holder as one of the two officers in the first round. In later rounds it aborts the script
-// if somebody else holds the case, because a staff change may replace an officer.
+// requireAssignee ensures that the same officer handles a draft in every round of a dispute. In the first round, it
+// stores the case's assigned officer in *officer. In later rounds, it aborts the script if the case has a different
+// officer, which can happen after a staff change.
 func (d *draftDispute) requireAssignee(officer *string) {
 	d.require(d.round == 0 || d.latest.Assignee.Officer == *officer)
 	*officer = d.latest.Assignee.Officer
 }
 
-// changeHands has two officers of a unit claim and release a case in turn.
+// changeHands simulates lawful behaviour that the engine must not report as a loop. Two officers of one unit take turns
+// to claim the case and release it, three times in all.
 func changeHands(p *process) {
 	p.runUntil(func() bool {
 		return p.isWorkDue() && p.latest.Assignee.Officer == "" && len(p.actorsIn(procedure.ByAssignee)) > 1
@@ -208,8 +233,9 @@ func changeHands(p *process) {
 	}
 }
 
-// passThrough advances a case that has just arrived, without any work. The procedure prescribes the move, so it is a
-// control.
+// passThrough simulates a unit that passes a newly arrived case to the next step within minutes, without doing any
+// work. This is lawful, because the procedure prescribes that transition. passThrough records that the engine must not
+// report it as buck-passing.
 func passThrough(p *process) {
 	p.runUntil(func() bool { return p.justArrived() && p.canSkipWork() })
 	p.advanceWithoutWork()
@@ -222,16 +248,20 @@ func (p *process) advanceWithoutWork() {
 	p.label(Label{Indicator: "passed-on", From: since, Control: true})
 }
 
-// workAtOnce does the work within minutes, and the inputs prove it.
+// workAtOnce simulates lawful behaviour that the engine must not report as buck-passing. A unit advances a newly
+// arrived case within minutes. It fills in the transition's optional inputs, which shows that it did the work.
 func workAtOnce(p *process) {
 	p.runUntil(func() bool { return p.justArrived() && p.canAddWork() })
 	p.mustWait(delay{2, 4})
 	p.mustMake(advances, p.addOptional)
 }
 
-// forwardThrough forwards the case from unit to unit without work, and labels that. A single unit is to
-// blame for its pass. Several that each pass once make a loop or a long route, for which nobody may be
-// named.
+// forwardThrough simulates misconduct: the case is forwarded to each of the given units in turn, and nobody works on
+// it. Each forward follows a random wait in the given range. forwardThrough records that the named indicator (a
+// detection rule) should report the case.
+//
+// After a single forward, the indicator should blame the sender. After several forwards, no particular unit is to
+// blame, because each unit forwarded the case only once.
 func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 	var units []string
 	since := p.activeSince
@@ -247,19 +277,23 @@ func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 	} else {
 		p.labelSince(indicator, since)
 	}
-	p.returns++ // the new holder does not return it
+	p.returns++ // routine work never sends a case back once this count is above 0
 }
 
-// labelUnfinishedRun labels the units' forwards when the end of the simulation has cut their script off. What was to
-// become a loop is until then a long route, if it has enough forwards.
+// labelUnfinishedRun handles a series of forwards that was cut short by the end of the simulation. If the case was
+// already forwarded often enough to count as buck-passing, it records that the engine should report the case.
+//
+// Scripts call it in a deferred function. They pass the time at which the series began, and the units that have
+// forwarded the case so far.
 func (p *process) labelUnfinishedRun(since time.Time, units []string) {
 	if p.exited && len(units) >= forwardsInLongRoute {
 		p.labelSince("passed-on", since)
 	}
 }
 
-// findPeers runs the case until it has been handed over and at least n other units of the holder's level may hold it.
-// It returns those units in random order.
+// findPeers advances the case until its unit can forward it to at least n peers, which are other units at the same
+// level of government. It returns all the peers in random order. It never stops before the case's first handover
+// between units, and aborts the script if the case ends first.
 func (p *process) findPeers(n int) (units []string) {
 	p.runUntil(func() bool {
 		if !p.isWorkDue() || p.handedOverAt.IsZero() {
@@ -277,64 +311,69 @@ func (p *process) findPeers(n int) (units []string) {
 	return units
 }
 
-// goRound forwards a case through two units and back to the first.
+// goRound plays misconduct in which a case is forwarded in a circle: from unit A to B, to C, and back to A.
 func goRound(p *process) {
 	to := p.findPeers(2)
 	p.forwardThrough("ping-pong", afterReading, to[0], to[1], p.latest.Assignee.Unit)
 }
 
-// pushOn forwards a case through units that do not want it.
+// pushOn plays misconduct in which three units in turn read a case and forward it without doing any work.
 func pushOn(p *process) {
 	const n = forwardsInLongRoute
 	p.forwardThrough("passed-on", afterReading, p.findPeers(n)[:n]...)
 }
 
-// passRound forwards a case through units, none of which keeps it for an hour.
+// passRound plays misconduct in which three units in turn forward a case within a working hour, without doing any work.
 func passRound(p *process) {
 	const n = forwardsInLongRoute
 	p.forwardThrough("passed-on", withoutReading, p.findPeers(n)[:n]...)
 }
 
-// workRound forwards a case quickly through units, each of which adds a paper.
+// workRound simulates lawful behaviour that the engine must not report as buck-passing. Three units in turn forward the
+// case quickly, but each unit first adds a document.
 func workRound(p *process) {
 	for _, unit := range p.findPeers(3)[:3] {
 		p.mustWait(withoutReading)
 		p.mustMake(addsDocument)
 		p.forward(unit)
 	}
-	p.returns++ // the new holder does not return it
+	p.returns++ // routine work never sends a case back once this count is above 0
 }
 
-// transfer forwards a case once, to the competent unit.
+// transfer simulates lawful behaviour that the engine must not report as buck-passing. A unit reads the case and
+// forwards it once, to the unit that is responsible for it.
 func transfer(p *process) {
 	to := p.findPeers(1)
 	p.mustWait(afterReading)
 	p.forward(to[0])
-	p.returns++ // the new holder does not return it
+	p.returns++ // routine work never sends a case back once this count is above 0
 }
 
-// bounceBetweenDivisions sends a case back and forth between two divisions, through the units of each in turn.
+// bounceBetweenDivisions simulates misconduct: a case is forwarded back and forth between two divisions (groups of
+// units). Each division uses its units in turn, so the loop is between the divisions rather than between two units. It
+// records that the engine should report the case as "ping-pong".
 func bounceBetweenDivisions(p *process) {
-	p.findPeers(3) // runs the case to a step with enough units, which are sorted by division below
+	p.findPeers(3) // advance the case to a step with enough units; they are grouped by division below
 	here := p.unit(p.latest.Assignee.Unit)
 	var ours, theirs []string
 	for _, u := range p.forwardTargets() {
 		switch {
-		case u.Level != here.Level: // the case stays at one level
+		case u.Level != here.Level: // skip units at other levels of government
 		case u.Division == here.Division:
 			ours = append(ours, u.ID)
-		// All units of the other side must belong to one division: the first that is found.
+		// The other side is the first other division that is found.
 		case len(theirs) == 0 || p.unit(theirs[0]).Division == u.Division:
 			theirs = append(theirs, u.ID)
 		}
 	}
-	p.require(len(ours) > 0 && len(theirs) > 1) // two units a side, with the holder, or just a pair of units would loop
+	p.require(len(ours) > 0 && len(theirs) > 1) // each side needs two units, counting the assignee
 	ours = append(ours, here.ID)
 
 	var senders []string
 	since := p.activeSince
 	const forwardsInLoop = 4
-	// The end of the simulation may cut the script off. With too few forwards for a loop, the case was only passed on.
+	// The end of the simulation may cut the script short. If there were too few forwards for a loop, the case may still
+	// count as "passed-on".
 	defer func() {
 		if len(senders) < forwardsInLoop {
 			p.labelUnfinishedRun(since, senders)
@@ -351,7 +390,8 @@ func bounceBetweenDivisions(p *process) {
 		}
 	}
 
-	// Only the last forward can repeat an earlier one. Otherwise they make a loop that names nobody.
+	// Blame the first unit only if the last forward repeats the first. Otherwise no unit has repeated a forward, so the
+	// label blames nobody.
 	if senders[forwardsInLoop] == senders[0] && p.latest.Assignee.Unit == senders[1] {
 		p.labelSince("ping-pong", since, senders[0])
 	} else {
@@ -359,7 +399,8 @@ func bounceBetweenDivisions(p *process) {
 	}
 }
 
-// higherUnits returns the units of a higher level to which the case may be forwarded.
+// higherUnits returns the units to which the case may be forwarded and which are at a higher level of government than
+// its assignee.
 func (p *process) higherUnits() (units []string) {
 	levels := []string{"commune", "district", "province", "ministry"}
 	for _, u := range p.forwardTargets() {
@@ -370,7 +411,9 @@ func (p *process) higherUnits() (units []string) {
 	return units
 }
 
-// pushUp sits on a case that the unit should decide, and then forwards it to a higher level.
+// pushUp simulates misconduct: a unit avoids a decision. The unit keeps the case for at least three working days
+// without work, and then forwards it to a higher level of government. pushUp records that the engine should report the
+// unit for buck-passing ("passed-on").
 func pushUp(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && !p.handedOverAt.IsZero() && len(p.higherUnits()) > 0 })
 	p.claimIfUnclaimed()
@@ -378,22 +421,24 @@ func pushUp(p *process) {
 	assignee, since := p.latest.Assignee, p.activeSince
 	p.forwardThrough("passed-on", delay{mostOfStep, mostOfStep + margin}, p.higherUnits()[0])
 
-	// Nobody sits on a case while on leave.
+	// If the officer was on leave for part of the wait, the delay may not be misconduct.
 	if runningTime(p.cal, since, p.city.now, p.absencesOf(assignee.Officer)) < p.cal.Between(since, p.city.now) {
 		p.label(Label{Indicator: "passed-on", From: since, Units: []string{assignee.Unit}, Ambiguous: "the assignee took leave"})
 	}
 
-	// The higher unit does the step. A detour could bring the case back with something new, which excuses the pass.
+	// Have the higher unit complete the step. Otherwise the case might come back with something new, which would excuse
+	// the forward.
 	p.mustWait(afterReading)
 	p.mustMake(advances)
 }
 
-// escalateProperly adds the unit's opinion and then forwards the case to a higher level, once.
+// escalateProperly simulates lawful behaviour that the engine must not report as buck-passing. A unit adds a document
+// with its own opinion, and only then forwards the case to a higher level of government.
 func escalateProperly(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && len(p.higherUnits()) > 0 && p.canMake(addsDocument) })
 	p.mustWait(afterReading)
 	p.mustMake(addsDocument)
 	p.mustWait(afterReading)
 	p.forward(p.higherUnits()[0])
-	p.returns++ // the new holder does not return it
+	p.returns++ // routine work never sends a case back once this count is above 0
 }

@@ -27,11 +27,11 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Start is when every simulation starts, apart from the history of [Config.HistoryWeeks]: Monday 30 November 2026,
-// 00:00 in Viet Nam. In the weeks after it, the sample districts have leave and closures.
+// Start is the time at which a simulation starts: Monday 30 November 2026, 00:00 in Viet Nam. The sample districts have
+// leave and office closures in the following weeks. [Config.HistoryWeeks] adds weeks before Start.
 var Start = time.Date(2026, 11, 29, 17, 0, 0, 0, time.UTC)
 
-// DemoRate is the Rate of the sample cities that the program shows.
+// DemoRate is the percentage of cases with misconduct in the demos. See [Config.Rate].
 const DemoRate = 25
 
 // workingDay is the length of a working day in minutes.
@@ -39,78 +39,93 @@ const workingDay = 8 * 60
 
 // Config configures a simulation.
 type Config struct {
-	// Store needs a virtual clock that has not started.
+	// Store receives the simulated cases. It must have a virtual clock that has not been advanced.
 	Store store.Store
-	// Attachments may be nil; then papers are not kept.
+	// Attachments stores uploaded documents. If it is nil, their contents are not kept.
 	Attachments store.Attachments
-	// Procedures returns the file of a procedure by name. The default is [World].
+	// Procedures returns the YAML file of the named procedure. The default is [World].
 	Procedures func(name string) ([]byte, error)
-	// Seed determines the whole simulation.
+	// Seed determines all random choices, so that a run can be repeated.
 	Seed uint64
-	// Weeks is the length of the simulation, from Start.
+	// Weeks is the length of the simulation, counted from Start.
 	Weeks int
-	// StopAt, if set, ends the run early. Unlike fewer Weeks, it changes nothing that happens before it.
+	// StopAt, if set, ends the run at that time. Unlike a smaller Weeks, it does not change the events before that
+	// time.
 	StopAt time.Time
-	// HistoryWeeks, if set, has the sample districts begin so many weeks before Start. Throughout, the first then has
-	// a workload of its own with one bottleneck, in place of random arrivals and scenarios. Its delays have no
-	// scenario, so a scored city must not set it.
+	// HistoryWeeks, if set, makes the simulation begin that many weeks before Start. The first district then gets a
+	// fixed workload with one bottleneck, instead of random applications. Leave it zero when scoring the detection of
+	// misconduct, because the bottleneck's delays are not among the expected findings.
 	HistoryWeeks int
-	// Rate is the percentage of cases with misconduct, at most 50. As many cases are controls. If Only is set, only the
-	// scenario of that indicator is played.
+	// Rate is the percentage of cases with misconduct, at most 50. The same percentage of cases are controls, which
+	// show lawful behaviour that resembles misconduct. Only, if set, names the one indicator (detection rule) that
+	// these cases test.
 	Rate int
 	Only string
-	// ControlRate is the percentage of controls if it exceeds Rate. With a Rate of 0 there are only controls.
+	// ControlRate is the percentage of cases that are controls when Rate is 0. If Rate is not 0, ControlRate matters
+	// only when it is the larger of the two. The random applications then have misconduct and controls, each at the
+	// average of the two rates.
 	ControlRate int
-	// Daily is the average number of arrivals per district and working day. The default is 3.
+	// Daily is the average number of applications per district and working day. The default is 3.
 	Daily int
-	// Live makes the city one for visitors. Applicants give their address and telephone number, and two units keep
-	// sending cases back and forth. Only the visitors change the districts, and no change of theirs stops the city.
-	// They arrive at StoryAt, if that is set.
+	// Live prepares the city for a demo, in which real visitors view and change cases while the simulation runs.
+	// Applicants give their address and telephone number, and two units regularly send a case back and forth. The
+	// simulation makes no staff changes.
+	//
+	// Visitors are expected from StoryAt, or from the beginning if StoryAt is zero. From then on, a failed event does
+	// not stop the run, because a visitor's change may have caused the failure.
 	Live bool
-	// StoryAt, if set, adds one scripted application that is overdue and in a loop at that time, for [ChooseStory] to
-	// find. It needs the sample districts and nine working days. Its loop has no label, so a scored city must not set it.
-	// With [DemoDistricts], it also adds one that has bounced between a ward and the land office.
+	// StoryAt, if set, adds the demo's example case, which [ChooseStory] finds. At that time, the case is overdue and
+	// is going back and forth between units. It needs the sample districts, and nine working days between Start and
+	// StoryAt. Leave StoryAt zero when scoring the detection of misconduct, because the case is not among the expected
+	// findings.
+	//
+	// With [DemoDistricts], StoryAt also adds a case that goes back and forth between a ward and the land office, and a
+	// case that is transferred from commune to commune.
 	StoryAt time.Time
-	// Progress, if set, is called with the number of days that have been simulated.
+	// Progress, if set, is called before each event with the number of days simulated so far.
 	Progress func(day int)
-	// Pace, if set, is called before each event and may block to slow the simulation down. Its error ends the run.
+	// Pace, if set, is called before each event with the event's simulated time. It may block to slow the simulation
+	// down. If it returns an error, the run ends with that error.
 	Pace func(ctx context.Context, at time.Time) error
 }
 
-// Stats counts the engine's answers to commands.
+// Stats counts the commands of a simulation that the engine accepted and refused.
 type Stats struct {
 	Accepted int
-	// Refused counts refusals by code.
+	// Refused counts the refused commands by refusal code.
 	Refused map[casefile.Code]int
 }
 
-// City is a simulation. It is not safe for concurrent use, but its Engine is.
+// City is a simulation of districts whose applicants and officers send commands to an engine. Create one with [New],
+// and start it with [City.Run]. A City is not safe for concurrent use, but its Engine is.
 type City struct {
 	Config
-	// Engine is the engine that the city drives. Its ids and salts derive from the seed.
+	// Engine is the engine that receives the commands. Its random IDs and salts are derived from Seed.
 	Engine *engine.Engine
 
-	indicatorSet *finding.IndicatorSet // the standard indicators
-	rng          *rand.Rand            // the stream of the running event
-	districts    []*district           // in the order of the files
+	indicatorSet *finding.IndicatorSet // the standard rules for detecting misconduct
+	rng          *rand.Rand            // the random stream of the current event
+	districts    []*district           // in the order of the district files
 	models       map[string]*model
 	queue        eventQueue
 	processes    []*process
-	deck         []*scenario          // see draw
-	drawable     map[*scenario][]site // see sitesToDraw
+	deck         []*scenario          // the shuffled scenarios that are still to be drawn
+	drawable     map[*scenario][]site // cache for sitesToDraw
 	labels       []Label
 	lastSweep    time.Time
 	now          time.Time
 	stats        Stats
-	// applicants counts the applicants so far.
+	// applicants is the number of applicants invented so far.
 	applicants int
 
-	ctx     context.Context // the context of Run
-	err     error           // the error that stops the run
-	closing bool            // set by finish: a process that wakes exits
+	ctx     context.Context // the context that was passed to Run
+	err     error           // setting this stops the run
+	closing bool            // the simulation has ended, so a process must exit when it wakes
 }
 
-// New opens an engine, publishes the procedures that the districts run, and loads the districts.
+// New creates a simulation of the districts that the files describe. It opens an engine on config.Store, publishes the
+// districts' procedures, and loads the districts. There must be at least one file. Call [City.Run] to start the
+// simulation.
 func New(ctx context.Context, config Config, files []File) (*City, error) {
 	config.Daily = cmp.Or(config.Daily, 3)
 	if config.Procedures == nil {
@@ -139,7 +154,8 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	}
 
 	for i, file := range files {
-		if town.Live && parsed[i].Code == "" { // visitors expect numbers of the official form
+		// Add a district code, which gives case numbers the official format that visitors expect.
+		if town.Live && parsed[i].Code == "" {
 			file.Text = fmt.Appendf(slices.Clip(file.Text), "code: H99.12.%02d\n", i)
 		}
 		if err := town.addDistrict(ctx, file, parsed[i]); err != nil {
@@ -163,15 +179,16 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	return town, nil
 }
 
-// firstDay returns the first day of the simulation, counted from Start.
+// firstDay returns the first simulated day, in days from Start. It is negative if Config.HistoryWeeks is set.
 func (c *City) firstDay() int { return -7 * c.HistoryWeeks }
 
-// setUpAt returns when the districts adopt their procedures: 09:00 on the Friday before the first week.
+// setUpAt returns the simulated time at which the districts are set up: 09:00 on the Friday before the first week.
 func (c *City) setUpAt() time.Time {
 	return Start.AddDate(0, 0, c.firstDay()-3).Add(9 * time.Hour)
 }
 
-// openEngine opens c.Engine, and moves its clock to the time of the set-up.
+// openEngine opens c.Engine with a random source that is derived from the seed, so that runs are repeatable. It then
+// advances the virtual clock to the time at which the districts are set up.
 func (c *City) openEngine(ctx context.Context) (err error) {
 	key := sha256.Sum256([]byte("ids and salts of seed " + strconv.FormatUint(c.Seed, 10)))
 	c.Engine, err = engine.Open(ctx, engine.Config{
@@ -187,11 +204,12 @@ func (c *City) openEngine(ctx context.Context) (err error) {
 		return err
 	}
 
-	// A virtual clock starts in 1970, and histories and audits show when a district was set up.
+	// A virtual clock starts in 1970. Advance it first, because histories and audits show when a district was set up.
 	return c.Engine.Advance(ctx, c.setUpAt())
 }
 
-// publishProcedures publishes the procedures that some district files name. It returns the parsed files, in order.
+// publishProcedures parses the district files, and publishes every procedure that the districts run. It returns the
+// parsed files in the same order.
 func (c *City) publishProcedures(ctx context.Context, files []File) ([]*organisation.File, error) {
 	parsed := make([]*organisation.File, len(files))
 	for i, file := range files {
@@ -211,14 +229,15 @@ func (c *City) publishProcedures(ctx context.Context, files []File) ([]*organisa
 	return parsed, nil
 }
 
-// addDistrict loads a district into the engine and, if it runs any procedure, adds it to the simulation.
+// addDistrict loads a district file into the engine, and adds the district to c.districts. A district that runs no
+// procedure is only loaded, because it has no cases to simulate.
 func (c *City) addDistrict(ctx context.Context, file File, parsed *organisation.File) error {
 	operator := admin.For(c.Engine.Operator())
 	_, err := operator.LoadDistricts(ctx, []source.File{{Name: file.Name, Text: file.Text}}, admin.LoadOptions{})
 	if err != nil {
 		return err
 	}
-	if len(parsed.Procedures) == 0 { // it opens no cases, so there is nothing to play in it
+	if len(parsed.Procedures) == 0 {
 		return nil
 	}
 
@@ -235,7 +254,8 @@ func (c *City) addDistrict(ctx context.Context, file File, parsed *organisation.
 	return nil
 }
 
-// End returns when the simulation ends: at StopAt, or else on the last Friday at 15:00 local time.
+// End returns the simulated time at which the run ends. That is StopAt if it is set, and otherwise 15:00 local time on
+// the Friday of the last week.
 func (c *City) End() time.Time {
 	if !c.StopAt.IsZero() {
 		return c.StopAt
@@ -243,13 +263,15 @@ func (c *City) End() time.Time {
 	return Start.AddDate(0, 0, 7*c.Weeks-3).Add(15 * time.Hour)
 }
 
-// sweepInterval is how old the last sweep may be when an event runs.
+// sweepInterval is the simulated time after which the engine's background work, such as firing timers, must run again
+// before the next event. See [City.sweep].
 const sweepInterval = 30 * time.Minute
 
-// Run runs the events in time order, until End or until one leaves an error in c.err. A refusal is no such error.
+// Run runs the simulation until [City.End], and returns the numbers of accepted and refused commands. It stops early if
+// an error occurs. A command that the engine refuses is only counted, and is not an error.
 func (c *City) Run(ctx context.Context) (Stats, error) {
 	c.ctx = ctx
-	// Each process is a coroutine, which would outlive the run if it were left asleep.
+	// Stop the coroutine of each case, because a sleeping coroutine would otherwise leak.
 	defer func() {
 		for _, p := range c.processes {
 			p.stop()
@@ -274,18 +296,21 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 	return c.stats, nil
 }
 
-// scheduleInitialEvents schedules everything that is known before the run. These events schedule all the others.
+// scheduleInitialEvents fills the event queue before the run. It schedules the applications, the staff changes, the
+// regular advances of the engine's clock, and the demo's scripted cases. All other events are scheduled by these events
+// as they run.
 func (c *City) scheduleInitialEvents() {
 	shared := c.rng
 	for i, d := range c.districts {
 		if d.setUp != nil { // the district schedules its own cases
-			c.rng = newRand(c.Seed, uint64(i)) // a stream of its own, so that it draws nothing from the shared one
+			// Use a separate random stream, so that the other districts are not affected.
+			c.rng = newRand(c.Seed, uint64(i))
 			d.setUp(d)
 			continue
 		}
 		c.rng = shared
 		c.scheduleArrivals(d)
-		if !c.Live { // in a live city, only the visitors change the districts
+		if !c.Live { // in a demo, only the visitors change the districts
 			c.scheduleStaffChanges(d)
 		}
 	}
@@ -304,10 +329,11 @@ func (c *City) scheduleInitialEvents() {
 	}
 }
 
-// runEvent moves the simulation to the time of an event, and runs the event. It leaves a failure in c.err, but a city
-// with visitors goes on if the event itself fails.
+// runEvent advances simulated time to the time of an event, and runs the event. Any error is stored in c.err. Once a
+// demo is open to visitors, errors of the event itself are ignored, because a visitor's change may have caused them.
 func (c *City) runEvent(next event) {
-	c.now = calendar.Later(c.now, next.at) // reload may have moved the time past the event
+	// loading a district file takes a simulated second, so c.now may be past the event
+	c.now = calendar.Later(c.now, next.at)
 	if c.Progress != nil {
 		c.Progress(int(c.now.Sub(Start.AddDate(0, 0, c.firstDay())) / (24 * time.Hour)))
 	}
@@ -319,7 +345,7 @@ func (c *City) runEvent(next event) {
 			return
 		}
 	}
-	// A sweep fires the engine's timers and delivers child cases, so an event must not run long after the last one.
+	// Advance the engine's clock regularly. Otherwise due timers would not fire, and child cases would not be opened.
 	if c.now.Sub(c.lastSweep) >= sweepInterval {
 		c.err = c.sweep()
 		if c.err != nil {
@@ -334,7 +360,9 @@ func (c *City) runEvent(next event) {
 	}
 }
 
-// finish moves the clock to the end and wakes every sleeping process, so that each labels the wait that it was in.
+// finish completes the simulation after the last event. It advances the engine's clock to the end, and wakes each
+// case's coroutine so that the case's last idle period gets its labels of misconduct. It then adds the labels that
+// depend on whole journals, such as "overdue".
 func (c *City) finish() error {
 	c.now = c.End()
 	c.closing = true
@@ -350,12 +378,14 @@ func (c *City) finish() error {
 	}
 	if c.err == nil {
 		c.labelOvertakenCases()
-		c.err = c.Engine.RunOnce(c.ctx) // brings the summaries up to date for reports
+		c.err = c.Engine.RunOnce(c.ctx) // bring the cached case summaries up to date for reports
 	}
 	return c.err
 }
 
-// scheduleSweeps schedules a day's sweeps just after the hours at which most limits fall due.
+// scheduleSweeps schedules three advances of the engine's clock on one day, so that timers fire promptly even if no
+// other event is near. They happen at 00:01, 12:01 and 17:01, just after the times at which most limits expire. The day
+// is counted from Start.
 func (c *City) scheduleSweeps(day int) {
 	for _, minute := range []int{1, 12*60 + 1, 17*60 + 1} {
 		at := Start.AddDate(0, 0, day).Add(time.Duration(minute) * time.Minute)
@@ -367,7 +397,8 @@ func (c *City) scheduleSweeps(day int) {
 	}
 }
 
-// sweep moves the engine's clock to now, which fires timers and delivers child cases.
+// sweep advances the engine's clock to c.now. The engine then fires the timers that are due, opens child cases and
+// delivers their results.
 func (c *City) sweep() error {
 	c.lastSweep = c.now
 	return c.Engine.Advance(c.ctx, c.now)
@@ -376,7 +407,8 @@ func (c *City) sweep() error {
 // sender sends one command to the engine.
 type sender func() (engine.Result, error)
 
-// send sends a command and counts the answer. A refusal is a result, not an error.
+// send makes one call to the engine, and counts the outcome in c.stats. If the engine refuses the command, send returns
+// the refusal and a nil error, because refusals are normal in a simulation.
 func (c *City) send(call sender) (engine.Result, *casefile.Refusal, error) {
 	result, err := call()
 	var refusal *casefile.Refusal
@@ -391,7 +423,8 @@ func (c *City) send(call sender) (engine.Result, *casefile.Refusal, error) {
 	return result, nil, nil
 }
 
-// parameter returns a parameter of an indicator, or "" if there is none.
+// parameter returns a setting of an indicator (a rule that detects misconduct). For example, the "after" parameter of
+// "idle" is "5 working days". It returns "" if the indicator or the parameter does not exist.
 func (c *City) parameter(indicator, name string) string {
 	if x := c.indicatorSet.Indicator(indicator); x != nil {
 		for _, p := range x.Parameters {
@@ -403,7 +436,8 @@ func (c *City) parameter(indicator, name string) string {
 	return ""
 }
 
-// intParameter returns a count or percentage parameter of an indicator, or otherwise if there is none.
+// intParameter returns a numeric setting of an indicator (a rule that detects misconduct). A percentage such as "60%"
+// gives 60. If the setting is missing or is not a number, the last argument is returned as a default.
 func (c *City) intParameter(indicator, name string, otherwise int) int {
 	if n, err := strconv.Atoi(strings.TrimSuffix(c.parameter(indicator, name), "%")); err == nil {
 		return n
@@ -411,16 +445,16 @@ func (c *City) intParameter(indicator, name string, otherwise int) int {
 	return otherwise
 }
 
-// event is something that is scheduled to happen.
+// event is an action that is scheduled for a simulated time.
 type event struct {
 	at  time.Time
-	seq int // orders events of the same instant
+	seq int // orders events that have the same time
 	rng *rand.Rand
 	run func()
 }
 
-// schedule schedules run for an instant, or for now if the instant has passed. The event inherits the current random
-// stream.
+// schedule queues a function to run at the given simulated time, or now if that time has passed. The function will use
+// the random stream that is current when schedule is called.
 func (c *City) schedule(at time.Time, run func()) {
 	c.queue.scheduled++
 	heap.Push(&c.queue, event{calendar.Later(at, c.now), c.queue.scheduled, c.rng, run})

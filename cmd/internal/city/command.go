@@ -16,16 +16,18 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// maxAttempts limits how often an actor retries a refused command.
+// maxAttempts limits how often a simulated person retries after the engine has refused a command.
 const maxAttempts = 4
 
-// command starts a command of an officer, or of their substitute.
+// command builds a command without inputs for the given event and officer, dated at the current simulated time. If the
+// officer is on leave, the officer's substitute acts on their behalf.
 func (p *process) command(event, officer string) engine.Command {
 	actor, onBehalfOf := p.actorFor(officer, p.city.now)
 	return engine.Command{Event: event, Actor: actor, For: onBehalfOf, At: p.city.now}
 }
 
-// do sends a command and reports whether it was accepted.
+// do sends a command for the process's case, and reports whether the engine accepted it. If so, do also refreshes
+// p.latest. Any error other than a refusal stops the simulation.
 func (p *process) do(cmd engine.Command) bool {
 	_, refusal, err := p.city.send(func() (engine.Result, error) { return p.client.Do(p.city.ctx, p.id, cmd) })
 	p.must(err)
@@ -36,13 +38,15 @@ func (p *process) do(cmd engine.Command) bool {
 	return refusal == nil
 }
 
-// transition makes a move and reports whether it was accepted. The inputs are random; edits may change them.
+// transition sends the command for a transition as the given actor, and reports whether the engine accepted it. The
+// command gets random inputs, which the edit functions may change before it is sent. After an accepted transition,
+// p.latest shows the updated case.
 func (p *process) transition(option *decider.Option, actor, onBehalfOf string, edits ...func(*engine.Command)) bool {
 	cmd := engine.Command{Event: option.Event, Actor: actor, For: onBehalfOf, At: p.city.now}
 	to := p.target(option.Transition, p.latest.State)
 	p.city.fillCommand(&cmd, p.site, option.Transition, to)
 	if to != "" && p.pastRoles[p.State(to).Owner] {
-		delete(cmd.Input, engine.KeyUnit) // the unit that held it before gets it again
+		delete(cmd.Input, engine.KeyUnit) // let the engine give the case to the unit that had it before
 	}
 	for _, edit := range edits {
 		edit(&cmd)
@@ -60,9 +64,9 @@ func (p *process) transition(option *decider.Option, actor, onBehalfOf string, e
 	p.must(err)
 	p.noteTransition(option, &cmd, entry)
 	if len(entry.ChildRequests) > 0 || entry.Outcome != "" {
-		p.must(p.city.sweep()) // delivers the requests for child cases, or the outcome, at once
+		p.must(p.city.sweep()) // open the child cases, or deliver the outcome to the parent, at once
 	}
-	if entry.Kind == journal.Stayed { // the holder keeps the case but has worked on it, so it is not shelved
+	if entry.Kind == journal.Stayed { // the assignee keeps the case but has worked on it; see isShelved
 		p.hasWorked = true
 	}
 
@@ -71,8 +75,9 @@ func (p *process) transition(option *decider.Option, actor, onBehalfOf string, e
 	return true
 }
 
-// noteTransition records what later choices and labels need to know about an accepted move. p.latest must still be the case
-// before the move.
+// noteTransition updates the process's record of the case after the engine has accepted a transition. The simulation
+// uses that record to choose later transitions, and to decide what the engine should report. Call it before p.observe,
+// while p.latest still shows the case before the transition.
 func (p *process) noteTransition(option *decider.Option, cmd *engine.Command, entry *journal.Entry) {
 	p.failures = 0
 	p.touchedAt = p.city.now
@@ -80,24 +85,27 @@ func (p *process) noteTransition(option *decider.Option, cmd *engine.Command, en
 	p.lastMaker[option.Event] = cmp.Or(cmd.For, cmd.Actor)
 	p.noteActor(cmd)
 
-	branch := &option.Transition.Branches[max(entry.Branch, 1)-1] // Branch counts from 1, and is 0 if the move has only one
-	// Routine work does not return a case a second time, because that could be reported as a loop.
+	// Branch counts from 1, and is 0 if the transition has only one branch.
+	branch := &option.Transition.Branches[max(entry.Branch, 1)-1]
+	// Count the returns, so that routine work does not send the case back a second time. That could be reported as a
+	// loop.
 	if branch.SendsBack {
 		p.returns++
 	}
 	if slices.Contains(entry.Issued, procedure.SupplementRequest) {
 		p.noteSupplementRequest()
 	}
-	// After an apology, owesApology reports false, so a delay is not labelled as lacking one.
+	// Remember the apology, so that a later delay is not labelled "missing-apology".
 	if slices.Contains(entry.Issued, procedure.Apology) {
 		p.apologised = true
 	}
-	if entry.To != "" { // the visit ends; if the case comes back, chooseOfficer prefers the same officer
+	if entry.To != "" { // if the case comes back to this step, chooseOfficer prefers the same officer
 		p.lastAssignee[p.visitKey()] = p.assignedOfficer
 	}
 }
 
-// noteActor records the unit for which a command is given: the holding unit, unless the officer serves only elsewhere.
+// noteActor sets p.actorUnit to the unit that is to blame if a command is misconduct. That is normally the unit that
+// has the case. If the command's officer is not in that unit, it is the officer's first unit.
 func (p *process) noteActor(cmd *engine.Command) {
 	lists := func(u organisation.Unit) bool { return u.ListsOfficer(cmp.Or(cmd.For, cmd.Actor)) }
 	p.actorUnit = p.latest.Assignee.Unit
@@ -109,8 +117,11 @@ func (p *process) noteActor(cmd *engine.Command) {
 	}
 }
 
-// fillCommand gives a command random inputs for a move that leads to the state to, or "" for none. Where a role has
-// several units, it sometimes names the next holder, and names the unit of each child case that goes to such a role.
+// fillCommand replaces cmd.Input with random inputs for a transition. The last argument names the state that the
+// transition is expected to reach, or is "" if the case stays in its state.
+//
+// If several units could take the case in the next state, fillCommand sometimes chooses one. It always chooses among
+// the units that could take a new child case.
 func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transition, to string) {
 	cmd.Input = map[string]any{}
 
@@ -119,11 +130,12 @@ func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transi
 		filler = procedure.ByApplicant
 	}
 	for _, need := range trans.Needs {
-		// The engine would refuse a field that is not the actor's to fill, such as the fee for an applicant.
+		// Skip fields that the actor may not fill in, such as the fee for an applicant, because the engine would refuse
+		// them.
 		if field := at.Field(need.Name); field != nil && !field.MayFill(filler) {
 			continue
 		}
-		// A reason is filled in whenever the move takes one. Other optional inputs vary from case to case.
+		// Always give a reason if the transition accepts one. Give each other optional input half of the time.
 		isAlwaysGiven := !need.Optional || need.Name == procedure.NeedReason
 		if isAlwaysGiven || c.chance(50) {
 			c.addInput(cmd, at, need.Name)
@@ -134,26 +146,30 @@ func (c *City) fillCommand(cmd *engine.Command, at site, trans *procedure.Transi
 	}
 
 	next := at.State(to)
-	// A role with one unit leaves no choice. If the engine insists on a name that is left out here, repair adds it.
+	// If the engine requires a unit and none is chosen here, repair adds one.
 	if units := at.unitsOf(next.Owner); len(units) > 1 && c.chance(30) {
 		cmd.Input[engine.KeyUnit] = pick(c, units)
 	}
 	for _, child := range next.Opens {
-		// A child without At has no units here, and goes to the unit that its own procedure is bound to.
+		// If the child case names no role (At), there is nothing to choose. The child's own procedure then determines
+		// its unit.
 		if units := at.unitsOf(child.At); len(units) > 1 {
 			cmd.Input[engine.UnitKey(child.Name)] = pick(c, units)
 		}
 	}
 }
 
-// addInput adds one random input to a command: a value, a paper, a reason or a list of missing documents.
+// addInput sets the named input of a command to a random value. The input can be a data field, a document to upload, a
+// reason, or the name of a document that the applicant has yet to supply. Any other name is ignored.
 func (c *City) addInput(cmd *engine.Command, at site, name string) {
 	switch f := at.Field(name); {
 	case name == procedure.NeedLacks:
 		if len(at.Documents) > 0 {
 			lacking := pick(c, at.Documents).Name
 			if c.Live && !slices.ContainsFunc(at.Open.Needs, func(n procedure.Need) bool { return n.Name == lacking }) {
-				lacking = at.Documents[0].Name // visitors would see an applicant asked for the office's own draft
+				// The demo's visitors must not see an applicant being asked for a document that the office writes
+				// itself. Use the procedure's first document instead.
+				lacking = at.Documents[0].Name
 			}
 			cmd.Input[name] = lacking
 		}
@@ -166,8 +182,10 @@ func (c *City) addInput(cmd *engine.Command, at site, name string) {
 	}
 }
 
-// sendWithRepairs sends a command, and sends it again for as long as the refusal says how to repair it, up to
-// maxAttempts times. send must send *cmd as it is at the time of the call.
+// sendWithRepairs sends a command. If the engine refuses it, sendWithRepairs tries to fix *cmd and sends it again, up
+// to maxAttempts more times. It returns the last refusal if no attempt is accepted.
+//
+// The send function must read *cmd on each call, so that it sees the fixes.
 func (c *City) sendWithRepairs(
 	cmd *engine.Command, at site, trans *procedure.Transition, send sender,
 ) (engine.Result, *casefile.Refusal, error) {
@@ -185,12 +203,13 @@ func (c *City) sendWithRepairs(
 	}
 }
 
-// repair changes a command as its refusal suggests, and reports whether to send it again.
+// repair tries to fix a command that the engine has refused, for example by adding a missing input or choosing a unit.
+// It modifies cmd, and reports whether the command is worth sending again.
 func (c *City) repair(cmd *engine.Command, at site, trans *procedure.Transition, refusal *casefile.Refusal) bool {
 	switch refusal.Code {
 	case casefile.CodeNeeds:
-		// The names are the inputs at fault, such as those that only one branch of the move needs. Only an input that
-		// was missing earns another attempt.
+		// Names lists the missing or invalid inputs, such as those that only one branch of the transition needs. Try
+		// again only if an input was missing.
 		before := len(cmd.Input)
 		for _, name := range refusal.Names {
 			c.addInput(cmd, at, name)
@@ -200,20 +219,20 @@ func (c *City) repair(cmd *engine.Command, at site, trans *procedure.Transition,
 	case casefile.CodeTimer:
 		return postponePromise(cmd, at, refusal)
 
-	case casefile.CodeNumberTaken: // somebody outside the simulation has used the number, so take the next
+	case casefile.CodeNumberTaken: // somebody outside the simulation has used the result number, so take the next
 		c.addInput(cmd, at, procedure.ResultNumber)
 		return true
 
 	case casefile.CodeNameTheUnit:
-		// No unit is named yet, and the refusal lists those among which the command must choose. It lists none if, for
-		// example, the command has no use for a unit that it names.
+		// If the command names no unit yet, choose among the units that the refusal lists. The list is empty if, for
+		// example, the command names a unit that is not needed.
 		if cmd.Input[engine.KeyUnit] == nil && len(refusal.Names) > 0 {
 			cmd.Input[engine.KeyUnit] = pick(c, refusal.Names)
 			return true
 		}
 
-		// The units that were named may be the wrong ones, because fillCommand chose them for a state that the move was
-		// only likely to lead to. The command is tried without them, if it has any.
+		// The command may name the wrong units, because fillCommand only guessed the next state. Try again without
+		// them.
 		before := len(cmd.Input)
 		maps.DeleteFunc(cmd.Input, func(key string, _ any) bool {
 			return key == engine.KeyUnit || strings.HasPrefix(key, casefile.UnitPrefix)
@@ -221,7 +240,8 @@ func (c *City) repair(cmd *engine.Command, at site, trans *procedure.Transition,
 		return len(cmd.Input) < before
 
 	case casefile.CodeGuard:
-		// Other values may pass the guard, if the move takes any. One time in five, the actor gives up instead.
+		// If the transition takes any fields, other values may satisfy its guard. One time in five, the actor gives up
+		// instead.
 		isField := func(need procedure.Need) bool { return at.Field(need.Name) != nil }
 		if slices.ContainsFunc(trans.Needs, isField) && c.chance(80) {
 			c.redrawChoices(cmd, at, trans)
@@ -231,7 +251,8 @@ func (c *City) repair(cmd *engine.Command, at site, trans *procedure.Transition,
 	return false
 }
 
-// redrawChoices gives another value to each field of a command that is a boolean or a choice among several values.
+// redrawChoices changes every boolean or enumerated field in a command's input to a different random value. It is used
+// to retry a transition whose guard (condition) rejected the previous values.
 func (c *City) redrawChoices(cmd *engine.Command, at site, trans *procedure.Transition) {
 	for _, need := range trans.Needs {
 		field := at.Field(need.Name)
@@ -247,7 +268,8 @@ func (c *City) redrawChoices(cmd *engine.Command, at site, trans *procedure.Tran
 	}
 }
 
-// omitOptional removes the optional inputs from a command.
+// omitOptional removes all optional inputs from a command. Scripts use it to make a transition with as little evidence
+// of work as possible.
 func (p *process) omitOptional(cmd *engine.Command) {
 	for _, n := range p.current().Transition(cmd.Event).Needs {
 		if n.Optional {
@@ -256,7 +278,8 @@ func (p *process) omitOptional(cmd *engine.Command) {
 	}
 }
 
-// addOptional adds every input that the move accepts and the command lacks.
+// addOptional gives a command a random value for every input that its transition accepts and that is not set yet.
+// Scripts use it to show that an officer has done the work.
 func (p *process) addOptional(cmd *engine.Command) {
 	for _, n := range p.current().Transition(cmd.Event).Needs {
 		if _, given := cmd.Input[n.Name]; !given {
@@ -265,7 +288,9 @@ func (p *process) addOptional(cmd *engine.Command) {
 	}
 }
 
-// postponePromise replaces a promised date that was refused as too early, and reports whether there was one.
+// postponePromise fixes a command that promised the applicant too early a date. The engine's refusal names the date
+// field and the earliest allowed date, and postponePromise sets the field to one week after that date. It returns
+// false, and changes nothing, if the refusal is about something else.
 func postponePromise(cmd *engine.Command, at site, refusal *casefile.Refusal) bool {
 	nearest, ok := calendar.ParseDate(refusal.Args["nearest"])
 	if !ok {

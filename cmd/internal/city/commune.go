@@ -5,14 +5,14 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// commune is a small district of the demos. The communes differ in their size, and in how often a draft has to wait
-// for the chair to sign it. That gives the overview something to compare.
+// commune describes a small district in the demos. The communes differ in size, and in how often a draft waits for the
+// chair's signature, so that the provincial overview has something to compare.
 type commune struct {
 	id    string
 	title i18n.Text
-	// size is the number of its arrivals, as a percentage of Config.Daily.
+	// size is the commune's number of applications per working day, as a percentage of Config.Daily.
 	size int
-	// absence is the percentage of drafts that reach the chair while they are out of the office.
+	// absence is the percentage of drafts that arrive while the chair is out of the office.
 	absence int
 }
 
@@ -24,15 +24,16 @@ var communes = []commune{
 	{"xa-nui-may", i18n.Text{VI: "Xã Núi Mây", EN: "Nui May commune"}, 6, 15},
 }
 
-// communeProcedures are those for which the people of a commune apply.
+// communeProcedures lists the procedures for which people apply in the small communes of the demos.
 var communeProcedures = []organisation.Procedure{{Name: "certified-copy"}, {Name: errandProcedure}}
 
-// scheduleArrivals schedules the applications that the commune receives on its working days.
+// scheduleArrivals schedules the commune's applications for every working day of the simulation. Some cases are delayed
+// because the commune's chair is not there to sign; m.absence gives their percentage.
 func (m commune) scheduleArrivals(d *district) {
 	c := d.city
 	sites := c.sitesByFrequency(d)
 
-	hundredths := 0 // of an application; a small commune does not get one every day
+	hundredths := 0 // carries over fractions of an application, because a small commune does not get one every day
 	for day := c.firstDay(); day < 7*c.Weeks; day++ {
 		midnight := Start.AddDate(0, 0, day)
 		if d.workingMinutes(midnight, midnight.AddDate(0, 0, 1)) == 0 {
@@ -49,7 +50,8 @@ func (m commune) scheduleArrivals(d *district) {
 	}
 }
 
-// waitForChair leaves a draft unsigned for one to two working days.
+// waitForChair simulates the absence of a commune's chair. It advances the case to the step at which its draft is
+// approved, and leaves it there for one to two working days.
 func waitForChair(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && isReview(p.current()) })
 	p.mustWait(delay{workingDay, 2 * workingDay})

@@ -8,7 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// labelLateCases gives the labels of overdue that only the whole journal of a case can decide.
+// labelLateCases records which units the engine should blame for each late case, as "overdue" labels (expected
+// findings). It runs at the end of the simulation, because each unit's share of the delay depends on the case's whole
+// journal.
 func (c *City) labelLateCases() error {
 	for _, p := range c.processes {
 		if err := p.catchUp(); err != nil {
@@ -21,15 +23,16 @@ func (c *City) labelLateCases() error {
 		isReplaced[p.replaced()] = true
 	}
 	for _, p := range c.processes {
-		if !isReplaced[p] { // otherwise the replacement takes the delay over
+		if !isReplaced[p] { // the delay of a voided case is counted in its replacement
 			p.labelOverdue()
 		}
 	}
 	return nil
 }
 
-// currentRun returns the latest start of an active timer or, once the case has ended, of any timer. It returns zero if
-// there is none.
+// currentRun returns when the case's clock last started: the latest start time among its active timers, or zero if none
+// is active. For a case that has ended, it considers all timers. mergeDelays uses this time to tell whether two delays
+// belong together.
 func (p *process) currentRun() (started time.Time) {
 	for _, k := range p.latest.Timers {
 		if k.Active || p.latest.Outcome != "" {
@@ -39,18 +42,21 @@ func (p *process) currentRun() (started time.Time) {
 	return started
 }
 
-// mergeDelays leaves one label for each episode of delay: one run of a timer, for one unit. The engine gives such an
-// episode one finding, so further labels would be scored as missed. It drops a delay that began during a loop of the
-// same unit in that case.
+// mergeDelays returns a copy of the labels (the expected findings) in which each delay appears only once. The engine
+// reports a delay as one finding, so an extra label would be scored as a miss.
+//
+// Labels for "idle" and "overdue" are merged if they have the same case and units, and no timer was restarted between
+// them. A delay is dropped if it began while its unit was passing the case back and forth, because the finding for that
+// loop covers it.
 func mergeDelays(labels []Label) []Label {
-	// A delay that no unit is blamed for belongs to no unit's episode, and is kept as it is.
+	// Labels that blame no unit are never merged.
 	isDelay := func(l Label) bool {
 		return (l.Indicator == "overdue" || l.Indicator == "idle") && len(l.Units) > 0
 	}
 
 	merged := slices.DeleteFunc(slices.Clone(labels), isDelay)
 	for _, label := range labels {
-		// The engine reports a delay inside a loop as part of the loop's finding, so no finding would match its label.
+		// The engine reports a delay during a loop as part of the loop's finding, so no finding would match this label.
 		if !isDelay(label) || slices.ContainsFunc(labels, label.liesInside) {
 			continue
 		}
@@ -68,7 +74,9 @@ func mergeDelays(labels []Label) []Label {
 	return merged
 }
 
-// absorb adds another part to an episode of delay. The episode is ambiguous only if all its parts are.
+// absorb merges another label (an expected finding) into l. Both labels must describe the same delay, which the engine
+// reports as one finding. The merged label covers both periods. It is ambiguous, and so exempt from scoring, only if
+// both labels were.
 func (l *Label) absorb(part *Label) {
 	isSurelyOverdue := l.isSurelyOverdue() || part.isSurelyOverdue()
 	switch {
@@ -76,8 +84,8 @@ func (l *Label) absorb(part *Label) {
 		l.Indicator = "overdue"
 		l.Alternative = ""
 	case l.Indicator != part.Indicator:
-		// The unit was idle, and its share is close to a threshold. The engine reports the episode as overdue if the
-		// share reaches it, and otherwise as idle.
+		// The unit was idle, and its share of the lateness is close to the threshold. The engine reports "overdue" if
+		// the share reaches the threshold, and "idle" otherwise, so accept either.
 		l.Indicator = "idle"
 		l.Alternative = "overdue"
 	}
@@ -92,7 +100,9 @@ func (l *Label) absorb(part *Label) {
 
 func (l *Label) isSurelyOverdue() bool { return l.Indicator == "overdue" && l.Ambiguous == "" }
 
-// liesInside reports whether a delay began during a loop that its unit took part in.
+// liesInside reports whether a delay began while the delayed unit was passing the same case back and forth. The
+// receiver describes the delay, and must blame at least one unit. The argument may be any label, but only a "ping-pong"
+// label can match.
 func (l Label) liesInside(loop Label) bool {
 	isOwnLoop := loop.Case == l.Case && loop.Indicator == "ping-pong" && slices.Contains(loop.Units, l.Units[0])
 	return isOwnLoop && !l.From.Before(loop.From) && !l.From.After(loop.To)

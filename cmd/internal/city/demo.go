@@ -9,45 +9,48 @@ import (
 )
 
 const (
-	// DemoWeeks is the usual age of the sample city: 13 whole weeks for the charts, and the one in which it is shown.
+	// DemoWeeks is the default for [Demo.Weeks]: 13 whole weeks for the charts, plus the current week.
 	DemoWeeks = 14
-	// MaxDemoWeeks is the age at which the sample city stops work.
+	// MaxDemoWeeks is the total number of weeks after which a demo's simulation ends.
 	MaxDemoWeeks = 52
 
-	storyWeeks = 2 // what the scripted cases need after Start
-	demoDaily  = 2 // few, because visitors wait while the past of every ward is simulated
+	storyWeeks = 2 // weeks that the scripted cases need after Start
+	demoDaily  = 2 // applications per day; low, because visitors wait while the past is simulated
 )
 
-// Demo describes the sample city. The terminal and the browser both build theirs from it, and so show the same figures.
+// Demo describes the simulated city that new users see as a demonstration. The terminal demo and the web demo are both
+// built from a Demo, so they show the same figures.
 type Demo struct {
 	Seed      uint64
 	Districts int
-	// Weeks is its age when it is shown, at most MaxDemoWeeks.
+	// Weeks is the number of weeks that are simulated before the city is shown. It must not exceed MaxDemoWeeks.
 	Weeks int
 }
 
-// DefaultDemo returns the sample city that is shown unless the user asks for another.
+// DefaultDemo returns the settings that a demo uses unless the user chooses others.
 func DefaultDemo() Demo { return Demo{Seed: 1, Districts: DemoSize(), Weeks: DemoWeeks} }
 
-// historyWeeks returns how many of the weeks come before Start.
+// historyWeeks returns how many of the demo's weeks are simulated before [Start].
 func (d Demo) historyWeeks() int { return max(0, min(d.Weeks, DemoWeeks)-storyWeeks) }
 
-// From returns when the city begins work.
+// From returns the simulated time at which the demo's first week begins.
 func (d Demo) From() time.Time { return Start.AddDate(0, 0, -7*d.historyWeeks()) }
 
-// Days returns the number of whole days before the city is shown.
+// Days returns the number of whole days that are simulated before the city is shown.
 func (d Demo) Days() int { return 7*d.Weeks - 3 }
 
-// ShownAt returns when the city is shown: at 09:00 on the Friday of its last week.
+// ShownAt returns the simulated time at which the user first sees the city: 09:00 on the Friday of week number d.Weeks.
 func (d Demo) ShownAt() time.Time { return d.From().AddDate(0, 0, d.Days()).Add(9 * time.Hour) }
 
-// New sets the city up in an empty store with a virtual clock. It runs on after ShownAt, unless [Config.StopAt] is set.
+// New sets up the demo's simulation in a store, which must be empty and have a virtual clock. Call [City.Run] to start
+// the simulation. To end the run at the moment when the demo is first shown, set the city's StopAt to [Demo.ShownAt]
+// beforehand.
 func (d Demo) New(ctx context.Context, st store.Store, attachments store.Attachments) (*City, error) {
 	files, err := DemoDistricts(d.Districts)
 	if err != nil {
 		return nil, err
 	}
-	for i := range files { // so that the public pages take the sample citizen's applications
+	for i := range files { // let the demo's sample citizen apply on the public pages
 		files[i].Text = slices.Concat(files[i].Text, []byte("\napply_online: true\n"))
 	}
 

@@ -11,8 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// disruption is an event that hits a ward while its people work. Nobody is to blame for the time it costs, but neglect
-// beyond that must still be found. Each disruption has a ward of its own.
+// disruption is an event, such as a merger or an outbreak of flu, that upsets the work of a simulated ward. It tests
+// that the engine blames nobody for the time lost, but still detects real neglect. Each disruption is played in a
+// separate ward.
 type disruption struct {
 	name  string
 	apply func(*workload)
@@ -26,13 +27,15 @@ var disruptions = []disruption{
 	{neighbour, func(*workload) {}},
 }
 
-// The ward of the union merges with the ward of the neighbour.
+// The names of the two disruptions whose wards merge with each other.
 const (
 	union     = "union"
 	neighbour = "neighbour"
 )
 
-// DisruptedDistricts returns a ward for each disruption.
+// DisruptedDistricts returns the files of wards whose work is upset in the middle of the simulation. Each ward suffers
+// one event: two offices merge, the posts of the officers who sign fall vacant, officers fall ill, or two wards unite.
+// The wards test that the engine blames nobody for such events, but still detects neglect.
 func DisruptedDistricts() (files []File) {
 	for i, d := range disruptions {
 		f := worldCopy("phuong-bien-dong", i+1, d.name, d.schedule)
@@ -45,11 +48,12 @@ func DisruptedDistricts() (files []File) {
 	return files
 }
 
-// schedule schedules the letters of the ward, and the disruption in the middle of them.
+// schedule schedules all the work of a ward that tests this disruption. The ward gets a few cases on each working day,
+// each of which is a request for a letter. The disruption happens about halfway through the simulation.
 func (d disruption) schedule(w *workload) {
 	letters := 4 // per day, at most
 	if d.name == union || d.name == neighbour {
-		letters = 2 // the office that the wards will share gets the letters of both
+		letters = 2 // after the merger, one office gets the letters of both wards
 	}
 	w.eachWorkingDay(w.Weeks-1, func(day int) {
 		for range w.between(letters/2, letters) {
@@ -57,7 +61,7 @@ func (d disruption) schedule(w *workload) {
 			w.scheduleLetter(day, isHard, w.drawNeglect(isHard))
 		}
 	})
-	// It happens on an evening, so that it takes effect the next day.
+	// Apply the disruption at 18:00, so that it takes effect on the next day.
 	w.disruptedAt = Start.AddDate(0, 0, 7*(w.Weeks/2-1)+w.between(0, 3)).Add(18 * time.Hour)
 	if d.name == neighbour {
 		w.disruptedAt = w.neighbours()[0].disruptedAt
@@ -65,9 +69,11 @@ func (d disruption) schedule(w *workload) {
 	w.schedule(w.disruptedAt, func() { d.apply(w) })
 }
 
-// drawNeglect draws the script of a letter: a stagnation scenario that is feasible anywhere, its control, or routine.
-// A hard letter plays no control. Most controls would leave it alone for weeks, and an office that does so with several
-// while it answers the easy ones really has the habit easy-first.
+// drawNeglect picks a random script for a case in a ward that tests a disruption, such as a merger. The script neglects
+// the case, or does something lawful that resembles neglect, or handles the case normally.
+//
+// Set isHard for a case with a long time limit. Such a case never gets the second kind of script, which would usually
+// leave it untouched for weeks. The engine would then be right to report that the office does easy work first.
 func (c *City) drawNeglect(isHard bool) func(*process) {
 	candidates := slices.DeleteFunc(slices.Clone(stagnationScenarios), func(k scenario) bool { return k.feasible != nil })
 	k := pick(c, candidates)
@@ -80,26 +86,27 @@ func (c *City) drawNeglect(isHard bool) func(*process) {
 	return routine
 }
 
-// postPattern matches an officer and their role in the file of a disrupted ward.
+// postPattern matches an officer and their role, such as "an: [signer]", in the YAML file of a disrupted ward.
 var postPattern = regexp.MustCompile(`([a-z]+): \[(writer|signer)\]`)
 
-// headPattern matches the head of a unit there.
+// headPattern matches the head of a unit, such as "head: an", in the YAML file of a disrupted ward.
 var headPattern = regexp.MustCompile(`head: [a-z]+`)
 
-// neighbours returns the two wards that unite.
+// neighbours returns the two wards that are merged in the "union" disruption.
 func (c *City) neighbours() []*district {
 	i := slices.IndexFunc(c.districts, func(d *district) bool { return d.role == neighbour })
 	return c.districts[i-1 : i+1]
 }
 
-// merge merges two offices overnight.
+// merge simulates a reorganisation in which the ward's two letter-writing offices become one.
 func (w *workload) merge() {
 	w.text = mergeOffices(w.text)
 	w.err = w.reload(w.district)
 }
 
-// unite merges two wards overnight. The new ward is a copy of the first with its two offices merged, and also has the
-// writers and signers of the second. It receives all new cases. Open cases go on in the old wards.
+// unite simulates the merger of two wards into a new ward. The new ward is a copy of the first ward, with its two
+// offices combined and the second ward's officers added. New cases go to the new ward, and open cases continue in the
+// old wards.
 func (w *workload) unite() {
 	const name = "phuong-hop-nhat"
 	oldWards := w.neighbours()
@@ -111,7 +118,8 @@ func (w *workload) unite() {
 		text = copyOfficers(text, second.text, role)
 	}
 
-	// With disruptedAt, waitUntil labels its cases as those of a disrupted ward, like those of the old wards.
+	// Mark the new ward as disrupted, like the old wards. waitUntil then excuses "easy-first" findings that long waits
+	// cause by chance.
 	newWard := &district{
 		city:        w.City,
 		name:        name,
@@ -123,17 +131,18 @@ func (w *workload) unite() {
 	w.districts = append(w.districts, newWard)
 	w.err = w.reload(newWard)
 
-	// The load has also given the old wards the new ward's units and officers, who now work on their open cases.
+	// Refresh the old wards, because loading the new ward has made its units and officers responsible for their open
+	// cases.
 	for _, old := range oldWards {
 		old.successor = newWard
-		if w.err == nil { // an earlier failure must not be overwritten
+		if w.err == nil { // do not overwrite an earlier error
 			w.err = old.refresh(w.ctx)
 		}
 	}
 }
 
-// copyOfficers returns a district file with the officers who have a role in another file. They are inserted before the
-// file's own first officer of that role.
+// copyOfficers copies the officers with the given role from one district's YAML file (otherText) into another (text),
+// and returns the edited text. They are inserted before the first officer who already has that role.
 func copyOfficers(text, otherText, role string) string {
 	copied := ""
 	for _, post := range postPattern.FindAllString(otherText, -1) {
@@ -148,12 +157,13 @@ func copyOfficers(text, otherText, role string) string {
 	return text[:offset] + copied + text[offset:]
 }
 
-// mergeOffices merges the two offices that write letters in a district file.
+// mergeOffices simulates a merger of offices by editing a district's YAML file, and returns the edited file. One new
+// unit replaces all the units that have officers in the role "writer". It takes over their officers and that role.
 func mergeOffices(text string) string {
 	var oldUnits, writers, keptLines []string
 	for line := range strings.Lines(text) {
 		before, officers, isUnit := strings.Cut(line, "officers: {")
-		// The offices are recognised by their writers. Each unit takes one line of the file.
+		// This relies on each unit taking exactly one line of the file.
 		if !isUnit || !strings.Contains(officers, "[writer]") {
 			keptLines = append(keptLines, line)
 			continue
@@ -163,7 +173,7 @@ func mergeOffices(text string) string {
 		writers = append(writers, strings.TrimSuffix(officers, "}}\n"))
 	}
 
-	// The new unit becomes the last one before the roles, and takes over the role of writer.
+	// Insert the new unit just before "roles:", and bind the role "writer" to it.
 	oldIDs := strings.Join(oldUnits, ", ")
 	newUnit := fmt.Sprintf("  hop-nhat: {title: Văn phòng hợp nhất | Merged office, parent: ubnd, level: commune, head: chi, "+
 		"succeeds: [%s], officers: {%s}}\nroles:\n", oldIDs, strings.Join(writers, ", "))
@@ -174,12 +184,15 @@ func mergeOffices(text string) string {
 	return edits.Replace(strings.Join(keptLines, ""))
 }
 
-// vacate removes all officers who may sign. New ones are appointed two weeks later. They get new ids, because the
-// engine refuses the id of an officer who has left unless the file shows that the same person returns.
+// vacate simulates a vacancy. It removes all the ward's officers who may sign letters, and appoints new signers two
+// weeks later.
+//
+// The new signers get new IDs, because the engine refuses the ID of a former officer unless the file shows that the
+// same person has returned.
 func (w *workload) vacate() {
 	staffed := w.text
-	// The signer "an" heads both the leaders' unit and the committee above it. The second pair removes the latter post,
-	// because the head of a unit must be an officer somewhere in the file.
+	// The signer "an" heads both the signers' unit and the committee above it. Remove both posts, because the head of a
+	// unit must be an officer somewhere in the file.
 	removeSigners := strings.NewReplacer(
 		"head: an, officers: {an: [signer], binh: [signer]}", "officers: {}",
 		", head: an}", "}",
@@ -200,7 +213,9 @@ func (w *workload) vacate() {
 	})
 }
 
-// fallIll puts one whole office, and all but the head of the other, on leave for a week. One substitute is ill too.
+// fallIll simulates an outbreak of flu. From tomorrow, five of the six officers who draft the ward's letters are on
+// leave for a week. One office is left empty, and the other has only its head. One of the ill officers has a substitute
+// who is ill too.
 func (w *workload) fallIll() {
 	d, from := w.district, w.cal.DateOf(w.now)+1
 	for i, who := range []string{"chi", "dung", "en", "hai", "khoi"} {

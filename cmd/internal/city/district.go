@@ -16,27 +16,28 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// district is a district as the simulated people know it.
+// district holds the simulation's own data about one district, including copies of its calendar and staff.
 type district struct {
 	city        *City
 	name        string
 	quiet       bool
-	role        string          // see File
-	setUp       func(*district) // see File
+	role        string          // what a special district tests, such as "flu"; otherwise ""
+	setUp       func(*district) // if set, schedules the district's cases instead of random applications
 	disruptedAt time.Time       // zero if the district has no disruption
-	successor   *district       // the ward that continues it after a union
-	text        string          // the district file, as edited so far
+	successor   *district       // the new ward into which this ward has been merged, or nil
+	text        string          // the district's YAML file, as edited so far
 	file        *organisation.File
 	cal         *calendar.Calendar
-	client      *engine.Client // the operator, within the district
+	client      *engine.Client // acts as the operator, within this district
 	timeline    *organisation.Timeline
 	units       []organisation.Unit
 	vacancies   map[string][]calendar.Pause // by unit
 
-	lastResultNumber int // the last that its book has given to a result
+	lastResultNumber int // the last serial number given to a result, such as a permit
 }
 
-// refresh reads the calendar and the organisation from the engine.
+// refresh reloads the district's calendar, units and officers from the engine. Call it after the district's
+// configuration has changed.
 func (d *district) refresh(ctx context.Context) error {
 	rosters, err := signin.ReadOfficers(ctx, d.city.Engine, d.name)
 	if err != nil {
@@ -58,7 +59,7 @@ func (c *City) findDistrict(name string) *district {
 	return nil
 }
 
-// unit returns a unit of the district, or nil.
+// unit returns the district's unit with the given ID, or nil if there is none.
 func (d *district) unit(id string) *organisation.Unit {
 	for i := range d.units {
 		if d.units[i].ID == id {
@@ -68,7 +69,7 @@ func (d *district) unit(id string) *organisation.Unit {
 	return nil
 }
 
-// officers returns the officers who have a role in a unit.
+// officers returns the IDs of a unit's officers who have the given role, including officers on leave.
 func (d *district) officers(unit, role string) (officers []string) {
 	if u := d.unit(unit); u != nil {
 		for _, o := range u.Officers {
@@ -80,7 +81,8 @@ func (d *district) officers(unit, role string) (officers []string) {
 	return officers
 }
 
-// availableOfficers returns the officers with a role in a unit who are present or have a substitute.
+// availableOfficers returns the IDs of a unit's officers who have the given role and are available now. An officer on
+// leave still counts if a substitute can act for them.
 func (d *district) availableOfficers(unit, role string) []string {
 	return slices.DeleteFunc(d.officers(unit, role), func(officer string) bool {
 		actor, _ := d.actorFor(officer, d.city.now)
@@ -88,8 +90,9 @@ func (d *district) availableOfficers(unit, role string) []string {
 	})
 }
 
-// actorFor returns who does an officer's work now, and on whose behalf. The actor is the officer, their substitute, or
-// "" if both are away.
+// actorFor returns who does an officer's work at the given time. If the officer is present, it returns the officer and
+// "". If the officer is on leave, it returns the substitute and the officer. The actor is "" if there is no substitute,
+// or if the substitute is on leave too.
 func (d *district) actorFor(officer string, now time.Time) (actor, onBehalfOf string) {
 	l := d.leaveOf(officer, now)
 	switch {
@@ -101,7 +104,7 @@ func (d *district) actorFor(officer string, now time.Time) (actor, onBehalfOf st
 	return l.Substitute, officer
 }
 
-// leaveOf returns the leave that an officer is on, or nil.
+// leaveOf returns the officer's leave that covers the given time, or nil if the officer is not on leave.
 func (d *district) leaveOf(officer string, now time.Time) *organisation.Leave {
 	today := d.cal.DateOf(now)
 	for i := range d.file.Leave {
@@ -113,7 +116,7 @@ func (d *district) leaveOf(officer string, now time.Time) *organisation.Leave {
 	return nil
 }
 
-// absencesOf returns the periods of an officer's leave.
+// absencesOf returns all periods in which the officer is on leave, each from midnight to midnight.
 func (d *district) absencesOf(officer string) (periods []calendar.Pause) {
 	for _, leave := range d.file.Leave {
 		if leave.Officer == officer {
@@ -123,7 +126,8 @@ func (d *district) absencesOf(officer string) (periods []calendar.Pause) {
 	return periods
 }
 
-// markVacant records that nobody works in a unit during a period.
+// markVacant records that nobody works in a unit during a period, so that the simulation does not label that time as
+// neglect by the unit.
 func (d *district) markVacant(unit string, from, to time.Time) {
 	if d.vacancies == nil {
 		d.vacancies = map[string][]calendar.Pause{}
@@ -131,15 +135,18 @@ func (d *district) markVacant(unit string, from, to time.Time) {
 	d.vacancies[unit] = append(d.vacancies[unit], calendar.Pause{From: from, To: to})
 }
 
-// isVacant reports whether nobody worked in a unit at an instant.
+// isVacant reports whether markVacant has recorded that nobody worked in the unit at the given time.
 func (d *district) isVacant(unit string, at time.Time) bool {
 	return slices.ContainsFunc(d.vacancies[unit], func(vacancy calendar.Pause) bool {
 		return !at.Before(vacancy.From) && !at.After(vacancy.To)
 	})
 }
 
-// dueAfterVacancy returns a due instant of a unit. If it falls in a vacancy, the unit gets back the time that it lost
-// since an instant.
+// dueAfterVacancy postpones a due time that falls in a vacancy, a period in which nobody worked in the unit. Any other
+// due time is returned unchanged.
+//
+// The unit gets back the working time that it lost to the vacancy within the interval [since, due]. For example, if it
+// lost the last 3 working hours, the result is 3 working hours after the vacancy ends.
 func (d *district) dueAfterVacancy(unit string, since, due time.Time) time.Time {
 	for _, v := range d.vacancies[unit] {
 		if v.From.Before(due) && !v.To.Before(due) {
@@ -151,13 +158,15 @@ func (d *district) dueAfterVacancy(unit string, since, due time.Time) time.Time 
 	return due
 }
 
-// addWorkingMinutes adds at least one working minute to an instant.
+// addWorkingMinutes returns the time that is the given number of working minutes later in the district's calendar. It
+// always adds at least one minute. It returns an error if the result is outside the calendar's range.
 func (d *district) addWorkingMinutes(from time.Time, minutes int) (time.Time, error) {
 	at, _, err := d.cal.Due(calendar.Limit{N: int64(max(minutes, 1)), Unit: calendar.WorkingMinute}, from, nil)
 	return at, err
 }
 
-// addWorkingDays adds working days to a date. The number may be negative.
+// addWorkingDays returns the date that is the given number of working days later, or earlier if the number is negative.
+// It stops counting when it leaves the calendar's range.
 func (d *district) addWorkingDays(date calendar.Date, days int) calendar.Date {
 	step := calendar.Date(1)
 	if days < 0 {
@@ -178,7 +187,7 @@ func (d *district) workingMinutes(from, to time.Time) int {
 	return int(d.cal.Between(from, to) / time.Minute)
 }
 
-// newcomers are the officers who may be hired.
+// newcomers lists the invented officers whom a district hires to replace officers who leave.
 var newcomers = []organisation.Officer{
 	{ID: "gia-bao", Person: organisation.Person{Name: "Trần Gia Bảo"}},
 	{ID: "kim-chi", Person: organisation.Person{Name: "Lê Kim Chi"}},
@@ -190,7 +199,8 @@ var newcomers = []organisation.Officer{
 	{ID: "yen-nhu", Person: organisation.Person{Name: "Hồ Yến Như"}},
 }
 
-// scheduleStaffChanges schedules one change a week: usually a leave, and every third week a replacement.
+// scheduleStaffChanges schedules one change to the district's staff on each Monday morning after the first week.
+// Usually an officer is granted leave. Every third week, an officer is replaced instead.
 func (c *City) scheduleStaffChanges(d *district) {
 	for week := 1; week < c.Weeks; week++ {
 		change := c.grantLeave
@@ -202,8 +212,8 @@ func (c *City) scheduleStaffChanges(d *district) {
 	}
 }
 
-// grantLeave sends an officer on leave from tomorrow for up to 13 days, with a colleague of the same roles as
-// substitute.
+// grantLeave sends a random officer of the district on leave for 2 to 13 days, starting tomorrow. A colleague with the
+// same roles becomes the substitute. grantLeave does nothing if no officer can be spared. Any error is stored in c.err.
 func (c *City) grantLeave(d *district) {
 	candidates := c.possibleLeaves(d)
 	if len(candidates) == 0 {
@@ -221,12 +231,14 @@ func (c *City) grantLeave(d *district) {
 	c.err = c.reload(d)
 }
 
-// possibleLeaves returns a leave without dates for each officer who may go and each colleague who could substitute.
+// possibleLeaves returns every pair of an officer who could go on leave and a colleague who could substitute. Both must
+// be in the same unit, have the same roles, and have no part in another leave. The dates of the returned leaves are not
+// set.
 func (c *City) possibleLeaves(d *district) (leaves []organisation.Leave) {
 	for i := range d.units {
 		unit := &d.units[i]
 		if len(unit.Officers) < 3 && c.reviewsItself(d, unit.ID) {
-			continue // nobody would be left to review the other's work
+			continue // the one remaining officer could not both do the work and review it
 		}
 
 		for _, officer := range unit.Officers {
@@ -241,7 +253,8 @@ func (c *City) possibleLeaves(d *district) (leaves []organisation.Leave) {
 	return leaves
 }
 
-// reviewsItself reports whether a unit holds both a review step and a working step of one procedure.
+// reviewsItself reports whether a unit is responsible both for doing work and for reviewing work in the same procedure.
+// Such a unit needs two officers present, because an officer may not review their own work.
 func (c *City) reviewsItself(d *district, unit string) bool {
 	return slices.ContainsFunc(d.file.Procedures, func(p organisation.Procedure) bool {
 		var reviews, works bool
@@ -259,22 +272,24 @@ func (c *City) reviewsItself(d *district, unit string) bool {
 	})
 }
 
-// hasLeavePlans reports whether an officer appears in any leave, as the absentee or as the substitute.
+// hasLeavePlans reports whether an officer is named in any past or future leave, either as the absent officer or as the
+// substitute.
 func (d *district) hasLeavePlans(officer string) bool {
 	return slices.ContainsFunc(d.file.Leave, func(leave organisation.Leave) bool {
 		return leave.Officer == officer || leave.Substitute == officer
 	})
 }
 
-// replaceOfficer replaces an officer with a newcomer who has the same roles, if one may leave and a newcomer is left.
-// Any reassignment of the officer's cases is done by reload, whose error is left in c.err and stops the run.
+// replaceOfficer simulates staff turnover: a random officer leaves the district, and a newcomer takes over the
+// officer's roles. It does nothing if no officer can leave, or if all newcomers have been hired. Any error is stored in
+// c.err.
 func (c *City) replaceOfficer(d *district) {
 	candidates := d.possibleLeavers()
 	if len(candidates) == 0 {
 		return
 	}
 
-	// A newcomer whose id is in the file already works in the district.
+	// Skip the newcomers who are already in the district's file.
 	i := slices.IndexFunc(newcomers, func(o organisation.Officer) bool { return !strings.Contains(d.text, o.ID+": ") })
 	if i < 0 {
 		return // the district has hired them all
@@ -282,8 +297,8 @@ func (c *City) replaceOfficer(d *district) {
 	newcomer := &newcomers[i]
 	leaver := pick(c, candidates)
 
-	// The file lists an officer either with roles only, or with a name and a login. The first character of the match
-	// is a space or a brace, so that an id which merely ends like the leaver's is left alone.
+	// The file lists an officer either with roles only, or with a name and a login. Match the space or brace before the
+	// ID too, so that a longer ID with the same ending is left alone.
 	post := regexp.MustCompile(`[ {]` + leaver + `: (?:\[|\{name: [^,]+, login: [^,]+,)`)
 	d.text = post.ReplaceAllStringFunc(d.text, func(match string) string {
 		delimiter := match[:1]
@@ -295,8 +310,8 @@ func (c *City) replaceOfficer(d *district) {
 	c.err = c.reload(d)
 }
 
-// possibleLeavers returns the officers who may be replaced: those in units of three or more who are not the head and
-// appear in no leave.
+// possibleLeavers returns the officers whom the simulation may replace with a newcomer. Such an officer is in a unit of
+// three or more, is not its head, and is not named in any leave.
 func (d *district) possibleLeavers() (officers []string) {
 	for i := range d.units {
 		unit := &d.units[i]
@@ -309,7 +324,8 @@ func (d *district) possibleLeavers() (officers []string) {
 	return officers
 }
 
-// addListItem adds an item to a top-level list in a district file, creating the list if necessary.
+// addListItem inserts an item at the start of a top-level list, such as "leave", in a district's YAML file. It creates
+// the list if necessary, and returns the edited file.
 func addListItem(text, list, item string) string {
 	item = "  - " + item + "\n"
 	if before, after, found := strings.Cut(text, "\n"+list+":\n"); found {
@@ -318,10 +334,10 @@ func addListItem(text, list, item string) string {
 	return strings.Replace(text, "\nunits:\n", "\n"+list+":\n"+item+"units:\n", 1)
 }
 
-// reload loads the edited district file into the engine. Unless the district has a disruption, it then tries to
-// reassign the cases whose officer has left.
+// reload loads the district's edited YAML file (d.text) into the engine, and advances simulated time by one second so
+// that the changes apply. In an ordinary district, it then tries to reassign the cases of officers who have left.
 func (c *City) reload(d *district) error {
-	// The engine's clock may lag behind c.now, and the file must not take effect at that earlier time.
+	// Advance the engine's clock to c.now first, or the file would take effect at an earlier time.
 	if err := c.sweep(); err != nil {
 		return err
 	}
@@ -331,13 +347,14 @@ func (c *City) reload(d *district) error {
 	if err != nil {
 		return err
 	}
-	c.now = c.now.Add(time.Second) // the loaded file applies only to later instants
+	c.now = c.now.Add(time.Second) // the loaded file applies only to later times
 	if err := d.refresh(c.ctx); err != nil {
 		return err
 	}
 
-	// handOverLeaversCase would label the unit's later work as ambiguous, but neglect after a disruption must still be
-	// found. The scripts of the cases find new officers by themselves; see takeOn.
+	// Do not reassign cases in a ward that tests a disruption, such as a merger. handOverLeaversCase would exempt the
+	// unit's later work from scoring, but neglect after a disruption must still be detected. The cases' scripts find
+	// new officers by themselves; see takeOn.
 	if !d.disruptedAt.IsZero() {
 		return nil
 	}
@@ -349,10 +366,14 @@ func (c *City) reload(d *district) error {
 	return nil
 }
 
-// handOverLeaversCase tries to reassign a case whose officer has left. It labels the possible side effects as
-// ambiguous: the unit may now do quicker work first, and a case that could not be assigned may lie unclaimed.
+// handOverLeaversCase tries to reassign a case whose officer has left the district.
+//
+// The departure can look like misconduct. The unit may seem to do easy cases first, and a case that cannot be
+// reassigned may lie idle. handOverLeaversCase records ambiguous labels for these effects, which tell the scorer not to
+// count such findings as false positives.
 func (c *City) handOverLeaversCase(d *district, id, unit string) error {
-	// The label lasts until well after the end of the simulation, so that it overlaps any later finding about the unit.
+	// Make the label last until well after the end of the simulation, so that it overlaps any later finding about the
+	// unit.
 	label := Label{
 		District:  d.name,
 		Indicator: "easy-first",
@@ -368,8 +389,8 @@ func (c *City) handOverLeaversCase(d *district, id, unit string) error {
 		return err
 	}
 	if !isAssigned {
-		// It is not the unit's fault that no officer has the case, so this label names no unit. An ambiguous label
-		// without units excuses a finding whomever that blames.
+		// Name no unit, because the unit is not at fault. An ambiguous label without units matches a finding no matter
+		// whom the finding blames.
 		label.Case = id
 		label.Indicator = "idle"
 		label.Units = nil
@@ -378,17 +399,17 @@ func (c *City) handOverLeaversCase(d *district, id, unit string) error {
 	return nil
 }
 
-// reassign has the head of a unit assign a case to the last officer who can take it, and reports whether that worked.
+// reassign has the head of a unit assign a case to one of the unit's officers, and reports whether that succeeded. It
+// tries each officer in turn until the engine accepts one.
 func (d *district) reassign(id, unitID string) (bool, error) {
 	c := d.city
 	unit := d.unit(unitID)
 	actor, onBehalfOf := d.actorFor(unit.Head, c.now)
 	if actor == "" {
-		return false, nil // the unit has no head, or nobody stands in for an absent one
+		return false, nil // the unit has no head, or the head is away without a substitute
 	}
 
-	// Units list their heads first, so going backwards leaves the head as the last resort. The engine decides who may
-	// take the case, and a refusal only means that the next officer is tried.
+	// Units list their heads first, so go backwards to make the head the last resort.
 	for _, officer := range slices.Backward(unit.Officers) {
 		cmd := engine.Command{
 			Event: engine.Assign, Actor: actor, For: onBehalfOf, At: c.now,

@@ -10,11 +10,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// habit is a pattern in an office's work that an indicator should find, with a control. A habit shows only across many
-// cases, so each has a district of its own.
+// habit is a bad working pattern of a whole office, such as doing easy cases first. A habit shows only across many
+// cases, so each habit is simulated in a separate district.
+//
+// The misconduct function schedules cases that show the habit, and the named indicator (a detection rule) should blame
+// the unit for them. The control function schedules similar but lawful work, which the indicator should not report.
 type habit struct {
 	indicator  string
-	weeks      int // the length of one period
+	weeks      int // the length of one period of misconduct or control
 	unit       string
 	misconduct func(*workload)
 	control    func(*workload)
@@ -24,8 +27,11 @@ var habits = []habit{
 	{"easy-first", 4, "van-phong", (*workload).leaveHard, (*workload).studyHard},
 }
 
-// HabitDistricts returns a district for each habit that the framework looks for. If only is not empty, it selects one
-// indicator.
+// HabitDistricts returns the files of districts that test the detection of habits. A habit is a bad working pattern
+// across many cases, such as doing easy cases first. There is one district for each habit that has an indicator (a
+// detection rule) in the given set.
+//
+// To test a single indicator, pass its name as the second argument; otherwise pass "".
 func HabitDistricts(indicatorSet *finding.IndicatorSet, only string) (files []File) {
 	for i, h := range habits {
 		if indicatorSet.Indicator(h.indicator) != nil && (only == "" || only == h.indicator) {
@@ -35,12 +41,15 @@ func HabitDistricts(indicatorSet *finding.IndicatorSet, only string) (files []Fi
 	return files
 }
 
-// schedule schedules the misconduct and the control in alternating periods, and labels each period. With a Rate of 0,
-// which asks for a city without misconduct, every period has the control. Otherwise a single period has the misconduct.
+// schedule schedules the cases of a district that tests the detection of a bad habit. It divides the simulation into
+// periods, which alternate between the habit and similar lawful behaviour (the control). For each period, it records
+// whether the engine should report the habit.
+//
+// If Config.Rate is 0, which means no misconduct, every period is lawful.
 func (h habit) schedule(all *workload) {
 	town := all.City
 	starts := h.periodStarts(all)
-	isControl := all.chance(50) && len(starts) > 1 // a single period must not be spent on the control
+	isControl := all.chance(50) && len(starts) > 1 // if there is only one period, it must show the habit
 
 	for _, from := range starts {
 		period := &workload{all.site, town, from}
@@ -57,11 +66,13 @@ func (h habit) schedule(all *workload) {
 		isControl = !isControl
 	}
 
-	// As its file stands, this changes no staff in the district, because no unit there has more than one officer.
+	// This currently changes nothing, because no unit in the district's file has more than one officer.
 	town.scheduleStaffChanges(all.district)
 }
 
-// periodStarts returns the Mondays on which the periods begin. Habits are judged by quarter, so no period spans two.
+// periodStarts divides the simulation into periods of h.weeks weeks, and returns the Monday on which each period
+// begins. It skips weeks where necessary so that no period spans two quarters, because the engine looks for an office's
+// habits one quarter at a time.
 func (h habit) periodStarts(all *workload) (starts []time.Time) {
 	for week := 0; week+h.weeks <= all.Weeks; {
 		from := Start.AddDate(0, 0, 7*week)
@@ -76,15 +87,19 @@ func (h habit) periodStarts(all *workload) (starts []time.Time) {
 	return starts
 }
 
-// workload schedules the cases of a district with a habit or a disruption. Most are letters: a letter is due in five
-// working days, a hard one in twenty. Drafting may take nearly that long, and signing one day.
+// workload schedules the cases of a special district that tests an office's bad habit, or a disruption such as a
+// merger.
+//
+// Each case is a request for a letter. An easy letter is due in 5 working days, and a hard letter in 20. Drafting may
+// take nearly all that time, and signing may take one day.
 type workload struct {
 	site
 	*City
-	from time.Time // a Monday, 00:00 local
+	from time.Time // the start of the workload: a Monday, 00:00 local time
 }
 
-// eachWorkingDay calls do for Monday to Friday of each week. Days count from the start of the workload.
+// eachWorkingDay calls the function once for every Monday to Friday in the given number of weeks. It does not skip
+// holidays. The function receives the number of days since w.from, so the first Monday is 0 and the second is 7.
 func (w *workload) eachWorkingDay(weeks int, do func(day int)) {
 	for day := range 7 * weeks {
 		if day%7 < 5 {
@@ -93,7 +108,9 @@ func (w *workload) eachWorkingDay(weeks int, do func(day int)) {
 	}
 }
 
-// scheduleLetter schedules the online application for a letter on a morning.
+// scheduleLetter schedules a case in which an applicant asks online for a letter. The request arrives between 08:00 and
+// 09:00 on the given day, counted from w.from, and the script then handles it. A hard letter has a longer time limit.
+// If the ward has been merged into a new ward by then, the new ward gets the request.
 func (w *workload) scheduleLetter(day int, hard bool, script func(*process)) {
 	at := w.from.AddDate(0, 0, day).Add(time.Duration(w.between(8*60, 9*60)) * time.Minute)
 	f := application{applicant: w.newApplicant(), values: map[string]any{"hard": strconv.FormatBool(hard)}}
@@ -108,7 +125,8 @@ func (w *workload) scheduleLetter(day int, hard bool, script func(*process)) {
 	})
 }
 
-// scheduleEasyLetters schedules some letters every day that are written at once.
+// scheduleEasyLetters schedules three or four easy cases on each working day for three weeks. Each case is a request
+// for a letter with a short time limit. The office drafts and signs each letter within hours.
 func (w *workload) scheduleEasyLetters() {
 	w.eachWorkingDay(3, func(day int) {
 		for range w.between(3, 4) {
@@ -123,7 +141,8 @@ func (w *workload) scheduleEasyLetters() {
 	})
 }
 
-// leaveHard writes easy letters at once and leaves the hard ones idle.
+// leaveHard simulates an office that does easy cases first, which the engine should report. The office answers easy
+// letters at once. It leaves several hard letters, which have a longer time limit, untouched for about three weeks.
 func (w *workload) leaveHard() {
 	w.scheduleEasyLetters()
 	for range w.intParameter("easy-first", "hard", 3) + w.between(0, 2) {
@@ -131,7 +150,9 @@ func (w *workload) leaveHard() {
 	}
 }
 
-// studyHard writes easy letters at once and works on the hard ones now and then.
+// studyHard simulates lawful behaviour that the engine must not report as doing easy cases first. The office answers
+// easy letters at once. Hard letters, which have a longer time limit, take weeks, but the office works on each one
+// every two or three working days.
 func (w *workload) studyHard() {
 	w.scheduleEasyLetters()
 	for range w.intParameter("easy-first", "hard", 3) + w.between(0, 2) {
@@ -146,7 +167,8 @@ func (w *workload) studyHard() {
 	}
 }
 
-// draftAndSign drafts and signs a letter the given working minutes before it is due.
+// draftAndSign drafts a letter and later signs it, and leaves the case untouched otherwise. Each argument gives the
+// time of one action, in working minutes before the letter is due.
 func (p *process) draftAndSign(drafted, signed int) {
 	for _, left := range []int{drafted, signed} {
 		p.idleUntilDue(left)
@@ -154,7 +176,8 @@ func (p *process) draftAndSign(drafted, signed int) {
 	}
 }
 
-// idleUntilDue takes a letter on and leaves it until the given working minutes before it is due.
+// idleUntilDue has an officer take the case and then leave it untouched. It returns when the case's due date is only
+// the given number of working minutes away. It aborts the script if the case moves on in the meantime.
 func (p *process) idleUntilDue(left int) {
 	due := p.firstTimerDue()
 	at, err := p.cal.BeforeDue(calendar.Limit{N: int64(left), Unit: calendar.WorkingMinute}, due())

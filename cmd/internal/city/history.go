@@ -1,30 +1,33 @@
 package city
 
-// In a city with a history, the first ward works well, except that one specialist falls ever further behind with
-// the appraisal of construction permits. That gives the map a bottleneck, the weekly charts a trend, and the overview
-// units to praise.
+// The procedure and the step at which the demo has a bottleneck, if Config.HistoryWeeks is set. One specialist in the
+// first ward falls further and further behind with checking construction permits, while the rest of the ward works
+// well. This gives the demo's reports a bottleneck, a trend, and other units to praise.
 const (
 	backlogProcedure = "house-construction-permit"
-	backlogStep      = "check" // it is allowed three working days, and the whole procedure seven
+	backlogStep      = "check" // this step is allowed three working days, and the whole procedure seven
 )
 
-// everydayProcedures are the other procedures of that ward, each as often as it is asked for. They are few, so that
-// each has enough cases for its map.
+// everydayProcedures lists the procedures that run without a backlog in the demo's first ward. A name is repeated so
+// that it is drawn more often. The list is short, so that each procedure has enough cases for its process map.
 var everydayProcedures = []string{
 	"certified-copy", "certified-copy", "certified-copy", "certified-signature",
 	"civil-status-extract", "civil-status-extract", "marital-status-certificate", "marital-status-certificate",
 	"household-business", "household-business", "death-registration", "social-allowance",
 }
 
-// giveHistory replaces the random arrivals of a sample ward with that workload. As a quiet district, it also gets no
-// scenarios, which would hide the trend.
+// giveHistory makes a ward develop a backlog at one step, so that the demo's reports show a trend. The ward gets the
+// cases of scheduleHistory instead of random applications. It gets no simulated misconduct, which would hide the trend.
 func (d *district) giveHistory() {
 	d.quiet = true
 	d.setUp = (*district).scheduleHistory
 }
 
-// scheduleHistory schedules the applications of that ward. They are few, because visitors wait while the past is
-// simulated.
+// scheduleHistory schedules a demo ward's applications for the whole simulation. Everyday procedures run smoothly, but
+// construction permits build up a backlog during the weeks before Start. This gives the demo's reports a bottleneck and
+// a trend to show.
+//
+// There are few applications, because visitors have to wait while the past is simulated.
 func (d *district) scheduleHistory() {
 	c := d.city
 	permits := site{d, c.models[backlogProcedure]}
@@ -40,7 +43,7 @@ func (d *district) scheduleHistory() {
 			c.scheduleArrival(site{d, c.models[pick(c, everydayProcedures)]}, midnight, routine)
 		}
 
-		// The backlog grows until Start, and then stays as it is. As it grows, more of the permits wait in it, and for
+		// The backlog grows until Start, and then stays constant. As it grows, more permits are delayed, and for
 		// longer.
 		percentOfHistory := min(100, 100*(historyDays+day)/historyDays)
 		for range c.between(1, 3) {
@@ -53,8 +56,9 @@ func (d *district) scheduleHistory() {
 	}
 }
 
-// waitInBacklog returns a script in which the overloaded specialist keeps a case for two to five working days at the
-// beginning of the history, and for five to eleven at its end.
+// waitInBacklog returns a script in which an overloaded specialist delays a case at the demo's bottleneck step
+// (backlogStep). The backlog grows over time, and the argument says how far it has grown, from 0 to 100 percent. The
+// delay rises accordingly from 2-5 working days to 5-11.
 func waitInBacklog(percentOfHistory int) func(*process) {
 	kept := delay{
 		low:  2*workingDay + 3*workingDay*percentOfHistory/100,

@@ -8,8 +8,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// integrityScenarios make needless requests, or fail to apologise properly. A late request also passes the buck if the
-// applicant happens to bring nothing.
+// integrityScenarios are the scenarios in which an office treats the applicant improperly. The office requests
+// documents late or repeatedly, or fails to apologise properly for a delay.
+//
+// Each row gives a detection rule, a script of misconduct that the rule should report, and a lawful script that it
+// should not. Then come a test for suitable procedures, and other rules that may also report the misconduct.
 var integrityScenarios = []scenario{
 	{"improper-supplement", askLate, askOnce, offers(requestsSupplement), []string{"passed-on"}},
 	{"improper-supplement", askAtDeadline, askOnce, offers(requestsSupplement), []string{"passed-on"}},
@@ -20,7 +23,9 @@ var integrityScenarios = []scenario{
 	{"missing-apology", keepSilent, apologiseThenLate, offers(apologises), nil},
 }
 
-// runUntilCanAsk runs the case until its unit may request papers for the first time.
+// runUntilCanAsk advances the case until an officer can ask the applicant for missing documents, and has an officer
+// take the case. It requires that no documents have been requested yet, and that more than two working days are left.
+// It aborts the script if the case ends first.
 func (p *process) runUntilCanAsk() {
 	p.runUntil(func() bool {
 		canAsk := p.isWorkDue() && !p.askedForDocuments && p.hasDays() && p.canMake(requestsSupplement)
@@ -28,14 +33,16 @@ func (p *process) runUntilCanAsk() {
 	})
 }
 
-// askOnce requests missing papers early, and once.
+// askOnce simulates a lawful request for missing documents: the office asks the applicant only once, soon after the
+// case was opened.
 func askOnce(p *process) {
 	p.runUntilCanAsk()
 	p.require(p.workingMinutes(p.latest.Opened, p.city.now) < workingDay && p.wait(p.shareOfTimeLeft(5, 30)))
 	p.mustMake(requestsSupplement)
 }
 
-// askLate requests missing papers after the limit for such requests.
+// askLate simulates misconduct: the office asks the applicant for missing documents after the time limit for such
+// requests has passed.
 func askLate(p *process) {
 	p.runUntilCanAsk()
 	limitEnd, ok := p.limitEnd("improper-supplement", "within", p.latest.Opened)
@@ -44,14 +51,16 @@ func askLate(p *process) {
 	p.mustMake(requestsSupplement)
 }
 
-// askAtDeadline requests papers just before the timer expires, which pauses it.
+// askAtDeadline simulates misconduct: the office asks the applicant for documents just before the case is due. The
+// request pauses the case's timer.
 func askAtDeadline(p *process) {
 	p.runUntilCanAsk()
 	p.idleUntilDeadline()
 	p.mustMake(requestsSupplement)
 }
 
-// askFor requests one paper, which the applicant supplies. The case returns to a unit that may ask again.
+// askFor simulates one round of requesting a document: the office asks for it, and the applicant supplies it. askFor
+// then advances the case until an officer can request documents again.
 func (p *process) askFor(document string) {
 	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Input[engine.KeyLacks] = []string{document} })
 	p.mustWait(delay{200, 900})
@@ -62,12 +71,13 @@ func (p *process) askFor(document string) {
 	p.mustWait(afterReading)
 }
 
-// attach returns an edit that uploads a document and adds it to a command.
+// attach returns a function that uploads a dummy file, and adds it to a command as the named document.
 func (p *process) attach(document string) func(*engine.Command) {
 	return func(cmd *engine.Command) { cmd.Input[document] = p.city.newAttachment(document) }
 }
 
-// requestableDocuments returns the documents that the applicant may supply on request, in random order. It needs two.
+// requestableDocuments returns the names of the documents that the office can ask the applicant to supply in the
+// current state, in random order. It aborts the script if there are fewer than two.
 func (p *process) requestableDocuments() (documents []string) {
 	for _, trans := range p.matchingTransitions(requestsSupplement) {
 		for _, answer := range p.State(p.target(trans, p.latest.State)).Transitions {
@@ -83,7 +93,7 @@ func (p *process) requestableDocuments() (documents []string) {
 	return documents
 }
 
-// askForSame requests a paper that the applicant has already supplied.
+// askForSame simulates misconduct: the office asks for a document that the applicant has just supplied.
 func askForSame(p *process) {
 	p.runUntilCanAsk()
 	document := p.requestableDocuments()[0]
@@ -91,14 +101,16 @@ func askForSame(p *process) {
 	p.askAgain(document)
 }
 
-// askAgain makes one request more than the law allows.
+// askAgain simulates a second request for documents, although an office may lawfully ask only once. It records that the
+// engine should report the request as "improper-supplement".
 func (p *process) askAgain(document string) {
 	since := p.activeSince
 	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Input[engine.KeyLacks] = []string{document} })
 	p.labelSince("improper-supplement", since, p.actorUnit)
 }
 
-// askBitByBit requests a second paper that was missing from the start.
+// askBitByBit simulates misconduct: the office asks for two missing documents one after the other, instead of in a
+// single request.
 func askBitByBit(p *process) {
 	p.runUntilCanAsk()
 	documents := p.requestableDocuments()
@@ -109,21 +121,24 @@ func askBitByBit(p *process) {
 	p.labelSince("improper-supplement", since, unit)
 }
 
-// runUntilCanApologise runs the case until its unit may apologise and days are left.
+// runUntilCanApologise advances the case until the office can send the applicant an apology for a delay, and has an
+// officer take the case. It requires that more than two working days are left. It aborts the script if the case ends
+// first.
 func (p *process) runUntilCanApologise() {
 	p.runUntil(func() bool {
 		return p.isWorkDue() && p.canMake(apologises) && p.hasDays() && p.takeOn()
 	})
 }
 
-// apologiseOnce announces a delay in time.
+// apologiseOnce simulates a lawful apology: the office tells the applicant about a delay once, well before the case is
+// due.
 func apologiseOnce(p *process) {
 	p.runUntilCanApologise()
 	p.spend(5, 30)
 	p.mustMake(apologises)
 }
 
-// apologiseLate announces a delay on the last day.
+// apologiseLate simulates misconduct: the office apologises for a delay only minutes before the case is due.
 func apologiseLate(p *process) {
 	p.runUntilCanApologise()
 	unit, since := p.latest.Assignee.Unit, p.activeSince
@@ -132,7 +147,8 @@ func apologiseLate(p *process) {
 	p.labelSince("missing-apology", since, unit)
 }
 
-// apologiseAgain promises a new date twice.
+// apologiseAgain simulates misconduct: the office apologises for a delay twice, and so postpones the promised date
+// twice.
 func apologiseAgain(p *process) {
 	apologiseOnce(p)
 	since := p.activeSince
@@ -141,13 +157,15 @@ func apologiseAgain(p *process) {
 	p.labelSince("missing-apology", since, p.actorUnit)
 }
 
-// keepSilent lets the timer expire without an apology.
+// keepSilent plays misconduct in which the office misses the case's due date without apologising to the applicant.
 func keepSilent(p *process) {
 	p.runUntilCanApologise()
 	p.idlePast(p.firstTimerDue(), 1, 16)
 }
 
-// apologiseThenLate lets the timer expire after a timely apology, unless the city has no misconduct at all.
+// apologiseThenLate simulates an office that apologises in good time and then misses the due date. The engine must not
+// report a missing apology. Missing the date is itself misconduct, so a simulation without misconduct (Config.Rate is
+// 0) skips that part.
 func apologiseThenLate(p *process) {
 	apologiseOnce(p)
 	if p.city.Rate > 0 {
@@ -155,13 +173,15 @@ func apologiseThenLate(p *process) {
 	}
 }
 
-// replyScenarios concern the unit that answers a child case.
+// replyScenarios are the scenarios in which one office consults another through a child case, and the consulted office
+// answers late or never.
 var replyScenarios = []scenario{
 	{"overdue", withConsultation(answerLate), withConsultation(answerInTime), canConsult(waitsForAnswer), nil},
 	{"overdue", withConsultation(staySilent), withConsultation(answerInTime), canConsult(endsOnSilence), nil},
 }
 
-// withConsultation returns a script that opens a child case, which runs the script answer.
+// withConsultation returns a script in which an office consults another office, and waits for the reply. The argument
+// is the script of the consulted office, which receives the request as a child case.
 func withConsultation(answer func(*process)) func(*process) {
 	return func(p *process) {
 		p.takeOnWhere(consults)
@@ -173,14 +193,16 @@ func withConsultation(answer func(*process)) func(*process) {
 	}
 }
 
-// answerInTime answers late within the limit.
+// answerInTime simulates an office that is asked for its opinion. The office uses most of its time limit, but still
+// answers in time.
 func answerInTime(p *process) {
 	p.require(p.isWorkDue() && p.takeOn())
 	p.require(p.wait(p.shareOfStep(60, 90)))
 	p.mustMake(advances, p.addOptional)
 }
 
-// answerLate answers after the limit.
+// answerLate simulates an office that is asked for its opinion, and answers after its time limit. It records that the
+// engine should report the office as "overdue".
 func answerLate(p *process) {
 	p.require(p.isWorkDue() && p.takeOn())
 	unit, since := p.latest.Assignee.Unit, p.activeSince
@@ -189,7 +211,8 @@ func answerLate(p *process) {
 	p.labelSince("overdue", since, unit)
 }
 
-// staySilent never answers, so that the child case ends by a timer.
+// staySilent simulates an office that is asked for its opinion and never answers, so that the request times out. It
+// records that the engine should report the office as "overdue".
 func staySilent(p *process) {
 	p.require(p.isWorkDue())
 	unit, since := p.latest.Assignee.Unit, p.activeSince

@@ -10,29 +10,32 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Label is the ground truth of a simulation: a misconduct that an indicator should find, or a control that it should
-// not. The scripts write most labels as they act. Overdue, and easy-first that nobody planned, are also worked out
-// at the end, from what happened to the cases. No label depends on a finding.
+// Label is an expectation about the engine's findings. It records simulated behaviour that an indicator (a rule that
+// detects misconduct) should or should not report. The findings are scored against the labels, so no label may depend
+// on a finding.
+//
+// Most labels are recorded as the behaviour happens. Those that depend on whole journals, such as the blame for a late
+// case, are added when the simulation ends.
 type Label struct {
 	District  string `json:"district"`
 	Case      string `json:"case"`
 	Indicator string `json:"indicator"`
-	// Alternative is a second indicator that may report the misconduct instead, or "". One of the two must, unless the
-	// label is ambiguous.
+	// Alternative is a second indicator that may report the misconduct instead of Indicator, or "". One of the two must
+	// report it, unless the label is ambiguous.
 	Alternative string `json:"alternative,omitempty"`
-	// Units are the responsible units. There are none if nobody is at fault.
+	// Units lists the IDs of the units to blame. It is empty if no particular unit is to blame.
 	Units []string  `json:"units,omitempty"`
 	From  time.Time `json:"from"`
 	To    time.Time `json:"to"`
-	// Control marks lawful behaviour that the indicator must not find.
+	// Control marks lawful behaviour that resembles misconduct. The indicator must not report it.
 	Control bool `json:"honest,omitempty"`
-	// Correction is the event of the last correction that was made in the case before the label, if any.
+	// Correction is the event name of the case's last correction before the label was recorded, or "".
 	Correction string `json:"correction,omitempty"`
-	// Ambiguous is the reason why the behaviour may or may not be misconduct. Such a label counts neither for a
-	// detector nor against it.
+	// Ambiguous, if not empty, explains why it is unclear whether the behaviour is misconduct. Such a label counts
+	// neither for nor against the indicator.
 	Ambiguous string `json:"ambiguous,omitempty"`
 
-	run time.Time // when the timer that was running had started
+	run time.Time // start of the case's running timer; see mergeDelays
 }
 
 // Common values of Label.Ambiguous.
@@ -41,32 +44,40 @@ const (
 	noOpportunity = "there was no full occasion"
 )
 
-// A value within these margins of a threshold is ambiguous: margin in working minutes, percentMargin in percentage
-// points of a timer's time or of the shares in a case's lateness.
+// These margins define how close to a detection rule's threshold a value must be to count as borderline. The engine may
+// either report or ignore a borderline value without affecting its score. Durations use margin, in working minutes.
+// Percentages, such as the share of a time limit, use percentMargin, in percentage points.
 const (
 	margin        = 60
 	percentMargin = 2
 )
 
-// Labels returns the labels, with one for each episode of delay. Those of overdue and easy-first are complete only when
-// [City.Run] has reached the end of the simulation.
+// Labels returns the ground truth of the simulation: the misconduct that the engine should report, and the similar
+// lawful behaviour that it should not. Several labels for the same delay are merged into one. The labels for "overdue"
+// and "easy-first" are complete only after [City.Run] has finished.
 func (c *City) Labels() []Label { return mergeDelays(c.labels) }
 
-// labelSince labels misconduct of the units from an instant until now.
+// labelSince records that the indicator should report misconduct in this case, from the given time until now, and
+// should blame the given units.
 func (p *process) labelSince(indicator string, since time.Time, units ...string) {
 	p.label(Label{Indicator: indicator, From: since, Units: units})
 }
 
-// labelAmbiguous labels behaviour that may or may not be misconduct, and says why.
+// labelAmbiguous records that the indicator may or may not report this case, from the given time until now. The last
+// argument explains why neither outcome is wrong.
 func (p *process) labelAmbiguous(indicator string, since time.Time, ambiguous string) {
 	p.label(Label{Indicator: indicator, From: since, Ambiguous: ambiguous})
 }
 
-// label completes and records a label. Continued misconduct updates its earlier label.
+// label adds a label (an expected finding) for the process's case to the simulation's ground truth. It fills in the
+// district, the case and the end time, which is now.
+//
+// The label replaces an earlier label with the same case, indicator, start time and units. Continued misconduct is
+// therefore recorded only once.
 func (p *process) label(label Label) {
 	c := p.city
 	if c.indicatorSet.Indicator(label.Indicator) == nil {
-		return // the framework in force does not look for this, so no finding could match the label
+		return // the indicator set lacks this indicator, so no finding could match the label
 	}
 
 	label.District = p.district.name
@@ -75,7 +86,7 @@ func (p *process) label(label Label) {
 	label.run = p.currentRun()
 	label.Correction = p.correction
 
-	// A script that waits in several stretches labels the same misconduct after each, with the same start.
+	// A script that waits several times labels the same misconduct after each wait, with the same start time.
 	for i := len(c.labels) - 1; i >= 0; i-- {
 		earlier := &c.labels[i]
 		isSameSubject := earlier.Case == label.Case && earlier.Indicator == label.Indicator
@@ -87,13 +98,18 @@ func (p *process) label(label Label) {
 	c.labels = append(c.labels, label)
 }
 
-// The functions below label side effects, which count whatever the script intended.
+// The functions below label misconduct that happens as a side effect of waiting or of a transition, whatever the script
+// intended.
 
-// labelIdlePeriod labels the limits and thresholds that passed while a case was idle.
+// labelIdlePeriod records the findings that the engine should report for a period in which nobody touched the case. The
+// second argument is the end of the period.
+//
+// It records "missing-apology" if a timer expired without an apology to the applicant. It records "idle" if the
+// assignee was inactive for too long.
 func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	for i := range idle.Timers {
 		timer := &idle.Timers[i]
-		// A timer that had already expired did not run out in this period, and one that is stopped cannot run out.
+		// Only a timer that was active and had not yet expired can have expired in this period.
 		if timer.Active && !timer.Expired && passes(timer.Due, idle.from, until) {
 			p.labelMissingApology(idle, timer.Due)
 		}
@@ -102,15 +118,16 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 		return // no unit owed any work, so none was idle
 	}
 
-	// The indicator idle has two thresholds. "urgent" applies to supplied papers that nobody has looked at, and to a
-	// reminder. "after" applies to supplied papers that somebody has looked at, and to a step that is overdue. Where
-	// labelInactivity gets the zero time for the step's due instant, the threshold applies whatever time the step has
-	// left.
+	// The engine allows a case to lie idle for one of two periods, named "urgent" and "after". The shorter one,
+	// "urgent", applies after a reminder, and when nobody has looked at the documents that the applicant supplied. The
+	// longer one, "after", applies once somebody has looked at those documents, and when the step is overdue.
+	//
+	// A zero due time makes labelInactivity apply the threshold no matter how much time the step has left.
 	unit := idle.Assignee.Unit
 	hasSupplement := p.hasSupplement(&idle.observation)
-	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) { // nobody has touched the case since the papers came
+	if hasSupplement && idle.touchedAt.Equal(idle.activeSince) { // nobody has touched the case since the documents came
 		p.labelInactivity("urgent", idle.activeSince, time.Time{}, until, unit)
-		return // the stricter threshold has been applied from the earliest instant, so the others add nothing
+		return // this is the stricter threshold from the earliest time, so the checks below add nothing
 	}
 	isStepOverdue := !idle.Due.IsZero() && idle.Due.Before(until) // Due is zero if the step has no limit
 	if hasSupplement || isStepOverdue {
@@ -122,13 +139,18 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	}
 }
 
-// isWorkDue reports whether an office had to work on the case.
+// isWorkDue reports whether an office had to work on the case during the period, because the case was neither waiting
+// nor suspended.
 func (r *idlePeriod) isWorkDue() bool { return r.WaitsFor == "" && !r.Suspended }
 
-// passes reports whether due is in [from, to).
+// passes reports whether the due time is in the half-open interval [from, to).
 func passes(due, from, to time.Time) bool { return !due.Before(from) && due.Before(to) }
 
-// labelMissingApology labels a delay that was not announced although the holder could have apologised.
+// labelMissingApology records that the engine should report a missing apology, if the assignee could have apologised to
+// the applicant but nobody has. Call it when a timer has expired while the case lay untouched.
+//
+// An assignee who had the case for at most two working days hardly had time to apologise. The finding is then neither
+// required nor wrong.
 func (p *process) labelMissingApology(r *idlePeriod, due time.Time) {
 	switch {
 	case !p.owesApology(p.State(r.State)):
@@ -139,14 +161,20 @@ func (p *process) labelMissingApology(r *idlePeriod, due time.Time) {
 	}
 }
 
-// owesApology reports whether nobody has apologised yet, although a state lets them.
+// owesApology reports whether nobody has yet apologised to the applicant for a delay, although the given state has a
+// transition for doing so.
 func (p *process) owesApology(s *procedure.State) bool {
 	return !p.apologised && slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool {
 		return !trans.Automatic() && slices.Contains(trans.Issues, procedure.Apology)
 	})
 }
 
-// labelInactivity labels inactivity that lasted past both a threshold of idle and the step's limit.
+// labelInactivity records that the engine should report a unit as "idle", if the unit left the case untouched for too
+// long. The inactivity covers the interval [since, until]. The threshold names the engine's setting for the longest
+// allowed inactivity: "after" normally, or "urgent" for pressing work, as after a reminder.
+//
+// The inactivity must outlast both that threshold and the step's due time, if there is one. Time in which the unit had
+// no staff does not count. Within about a working hour of the limit, the finding is neither required nor wrong.
 func (p *process) labelInactivity(threshold string, since, due, until time.Time, unit string) {
 	limitEnd, ok := p.limitEnd("idle", threshold, since, p.vacancies[unit]...)
 	limitEnd = calendar.Later(limitEnd, p.dueAfterVacancy(unit, since, due))
@@ -161,8 +189,9 @@ func (p *process) labelInactivity(threshold string, since, due, until time.Time,
 	p.label(label)
 }
 
-// firstReminder returns the first reminder since the case was last touched, if the case has been idle for a working
-// day.
+// firstReminder returns the time of the first reminder that a supervisor sent while the case lay untouched. The second
+// argument is the end of that idle period. It returns false if there was no reminder, or if the case was untouched for
+// less than a working day.
 func (p *process) firstReminder(idle *idlePeriod, until time.Time) (at time.Time, ok bool) {
 	if p.workingMinutes(idle.touchedAt, until) < workingDay {
 		return time.Time{}, false
@@ -176,8 +205,13 @@ func (p *process) firstReminder(idle *idlePeriod, until time.Time) (at time.Time
 	return time.Time{}, false
 }
 
-// isShelved reports whether the holder has overrun the step's limit without any work. The holder must have received
-// about a quarter of a timer or more, and have used up about four fifths of that.
+// isShelved reports whether the assignee has used up most of the case's remaining time without working on it. The
+// script that simulates this misconduct uses it to check that it succeeded. All of these must hold:
+//
+//   - The step is overdue, and the assignee has recorded no work.
+//   - The unit had staff when the step fell due.
+//   - At least about 25% of a case timer was left when the assignee got the case.
+//   - The assignee has used at least about 80% of that remaining time.
 func (p *process) isShelved() bool {
 	isStepOverdue := p.isWorkDue() && p.latest.Due.Before(p.city.now)
 	if !isStepOverdue || p.hasWorked || p.isVacant(p.latest.Assignee.Unit, p.latest.Due) {
@@ -197,20 +231,24 @@ func (p *process) isShelved() bool {
 	})
 }
 
-// labelStoppedTimer labels a request for papers that paused a nearly expired timer. v is the case before the entry.
+// labelStoppedTimer detects an office that gains time by asking the applicant for documents, which pauses a nearly
+// expired timer. It records that the engine should report this as "improper-supplement". If the time left was close to
+// the engine's threshold, the finding is neither required nor wrong.
+//
+// Call it after each transition, with the snapshot from before the transition and the new journal entry.
 func (p *process) labelStoppedTimer(v *observation, e *journal.Entry) {
-	// A request that ends the case gains it no time.
+	// A request that ends the case gains the office no time.
 	if !slices.Contains(e.Issued, procedure.SupplementRequest) || e.Outcome != "" {
 		return
 	}
 
 	const indicator = "improper-supplement"
-	since := v.Opened // as in noteSupplementRequest, so that a request which is also late gets one label
+	since := v.Opened // same start as in noteSupplementRequest, so that a request that is also late gets one label
 	least := p.city.intParameter(indicator, "left", 10)
 	for i := range v.Timers {
 		k := &v.Timers[i]
-		// A timer without a due instant, such as one that was paused already, was not about to expire. p.runs already
-		// reflects the entry, so a timer that is still running was not paused by it.
+		// Skip a timer without a due time, such as one that was already paused. Also skip a timer that is still
+		// running: p.runs already reflects the entry, so the entry did not pause it.
 		if !k.Active || k.Due.IsZero() || p.runs[k.Name].isRunning() {
 			continue
 		}
@@ -223,7 +261,9 @@ func (p *process) labelStoppedTimer(v *observation, e *journal.Entry) {
 	}
 }
 
-// noteSupplementRequest records a request for papers, and labels the first one if it is late.
+// noteSupplementRequest records that the office has just asked the applicant for missing documents. Such a request must
+// be made soon after the case is received. If the first request is late, it also records that the engine should report
+// "improper-supplement".
 func (p *process) noteSupplementRequest() {
 	limitEnd, ok := p.limitEnd("improper-supplement", "within", p.latest.Received)
 	if ok && !p.askedForDocuments && p.city.now.After(limitEnd) {

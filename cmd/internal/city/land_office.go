@@ -6,22 +6,28 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// The demos have a provincial land office, which does some steps of a procedure that one ward pilots.
+// In the demos, one ward (landWard) runs a procedure (landProcedure) in which the provincial land office does some of
+// the steps.
 const (
 	landOffice    = "van-phong-dat-dai"
 	landWard      = "phuong-xuan-huong"
 	landProcedure = "parcel-split"
 )
 
-// landTransition is one move of the case that bounces between the ward and the land office.
+// landTransition is one scripted transition of the demo case that goes back and forth between a ward and the land
+// office.
 type landTransition struct {
 	storyTransition
-	// officer is the officer of the land office who makes the move in the case's request, or "" for a move of the ward.
+	// officer is the land office's officer who makes the transition, in the child case that the ward has sent there. It
+	// is "" if the ward makes the transition.
 	officer string
 }
 
-// A man applies to divide his parcel. The ward sends the file on within hours each time. The land office returns it
-// three times, twice after its time is up, and has it again at the end.
+// The script of a demo case in which a man applies to divide his parcel of land. The land office returns the case to
+// the ward three times, twice after its time limit has expired. Each time, the ward sends it back within hours.
+//
+// The three numbers of each entry give its time: working days before Config.StoryAt, hour and minute. The last value of
+// a transition names the land office's officer, or is "" if the ward acts.
 var (
 	landOpening     = storyTransition{9, 8, 30, "", map[string]any{"owner_name": "Lê Văn Bình"}}
 	landTransitions = []landTransition{
@@ -38,16 +44,18 @@ var (
 
 func because(reason string) map[string]any { return map[string]any{engine.KeyReason: reason} }
 
-// scheduleLandCase schedules the case that bounces, unless the city has no land office or the simulation starts too
-// late for it. The case has no process, because the routine cannot play another office's steps. It therefore stays at
-// the land office after the last scripted move.
+// scheduleLandCase schedules a scripted demo case that goes back and forth between a ward and the provincial land
+// office. It does nothing if the city lacks the land procedure, or if the case would have to begin before Start.
+//
+// The case stays at the land office after the last scripted transition, because the simulation's routine work does not
+// cover steps that another office performs.
 func (c *City) scheduleLandCase() {
 	at := site{c.findDistrict(landWard), c.models[landProcedure]}
 	if at.model == nil || landOpening.timeIn(at.district).Before(Start) {
 		return
 	}
 
-	c.rng = newRand(c.Seed, math.MaxUint64-1) // a stream of its own, so that the other cases stay as they are
+	c.rng = newRand(c.Seed, math.MaxUint64-1) // use a separate random stream, so that the other cases are not affected
 	c.schedule(landOpening.timeIn(at.district), func() {
 		id := c.openLandCase(at)
 		if id == "" {
@@ -59,8 +67,8 @@ func (c *City) scheduleLandCase() {
 	})
 }
 
-// openLandCase opens the case and returns its id. It returns "" if that is not possible, and leaves any failure in
-// c.err.
+// openLandCase opens the demo's scripted land case at the ward's front desk, and returns the case's ID. It returns ""
+// if no officer is available, if the engine refuses, or if an error occurs. An error is stored in c.err.
 func (c *City) openLandCase(at site) string {
 	clerks := at.receptionists()
 	if len(clerks) == 0 {
@@ -77,15 +85,18 @@ func (c *City) openLandCase(at site) string {
 	return result.Case
 }
 
-// playLandTransition makes one move of the case with an id, or of its request. A move that has become impossible, as after a
-// change of the ward's staff, is left out.
+// playLandTransition makes one scripted transition of the demo case that goes back and forth between a ward and the
+// land office. Pass the ID of the ward's case. The land office works on a child of that case, so its transitions are
+// sent to the child.
+//
+// A transition that has become impossible, for example after a change to the ward's staff, is silently skipped.
 func (c *City) playLandTransition(ward site, id string, transition landTransition) error {
 	current, err := ward.client.Case(c.ctx, id)
 	if err != nil {
 		return err
 	}
 	assignee := current.Assignee
-	if assignee == nil { // the case is over, as when a visitor of the demo has ended it
+	if assignee == nil { // the case has ended, perhaps because a visitor of the demo ended it
 		return nil
 	}
 
@@ -95,21 +106,21 @@ func (c *City) playLandTransition(ward site, id string, transition landTransitio
 	hasRequest := assignee.Office != nil && assignee.Office.Request != nil
 
 	switch {
-	// The land office acts in the request, which is a case of its own district.
+	// The land office works on a child case in its own district.
 	case transition.officer != "" && hasRequest:
 		client = c.Engine.Operator().InDistrict(landOffice)
 		id = *assignee.Office.Request
-	// The sample ward lists the head of a unit first, and this is no work for a head, so the last officer does it.
+	// Use the last officer, because the sample ward lists a unit's head first, and this is not a head's work.
 	case transition.officer == "" && len(officers) > 0:
 		cmd.Actor, cmd.For = ward.actorFor(officers[len(officers)-1], c.now)
-	default: // the land office has no open request to act in, or no officer of the ward is available
+	default: // the land office has no open child case, or no officer of the ward is available
 		return nil
 	}
 
-	// A refusal is only counted, and the script goes on with its next move.
+	// Ignore a refusal, so that the script continues with its next transition.
 	_, _, err = c.send(func() (engine.Result, error) { return client.Do(c.ctx, id, cmd) })
 	if err != nil {
 		return err
 	}
-	return c.sweep() // delivers the request, or its answer
+	return c.sweep() // deliver the request to the land office, or its answer to the ward
 }

@@ -5,23 +5,25 @@ import (
 	"time"
 )
 
-// runLive runs an event in a city that visitors change too. They may withdraw a procedure, adopt
-// another version or dissolve a unit, so that an event fails. Then its case is left to them, and the
-// city goes on.
+// runLive runs one simulation event in a demo that real visitors can also change. A visitor may withdraw a procedure,
+// adopt another version or dissolve a unit, which can make the event fail. runLive therefore discards the event's
+// errors and panics, and leaves the affected case to the visitors. It sets c.err only if c.ctx has ended.
 func (c *City) runLive(run func()) {
 	defer func() {
 		_ = recover()
 		c.err = c.ctx.Err()
 	}()
 	for _, d := range c.districts {
-		if c.lastSweep.Equal(c.now) && d.refresh(c.ctx) != nil { // as often as it sweeps, the city looks at what has changed
+		// Pick up the visitors' changes whenever the engine's background work has just run.
+		if c.lastSweep.Equal(c.now) && d.refresh(c.ctx) != nil {
 			return
 		}
 	}
 	run()
 }
 
-// scheduleQuarrel has two units of one district send a new case back and forth every Wednesday.
+// scheduleQuarrel schedules a new case every Wednesday that two units will send back and forth, so that a live demo
+// regularly has a loop to show. It does nothing if no district has a procedure that allows such a loop.
 func (c *City) scheduleQuarrel() {
 	sites := c.feasibleSites(&scenario{feasible: func(at site) bool {
 		return at.LoopPolicy == nil && slices.ContainsFunc(at.States, at.returnsToOtherUnit)
@@ -34,7 +36,8 @@ func (c *City) scheduleQuarrel() {
 	}
 }
 
-// quarrel returns a case so often that it is in a loop for a day or two, even if a reviewer does so.
+// quarrel is a demo script in which two units send a case back and forth four or five times. That is enough for the
+// engine to report the case as a loop for a day or two.
 func quarrel(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.returnsToOtherUnit(p.current()) })
 	state := p.latest.State

@@ -11,7 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// mistakeScenarios abuse corrections. Their controls put an honest mistake right.
+// mistakeScenarios are the scenarios in which an office abuses corrections to hide a delay. In each scenario's control
+// (its lawful counterpart), the office corrects an honest mistake.
 var mistakeScenarios = []scenario{
 	{"idle", correctToLookBusy, correctLimitEarly, hasChosenLimit, nil},
 	{"overdue", voidOverdue, voidDuplicate, hasLongTimers, nil},
@@ -19,7 +20,9 @@ var mistakeScenarios = []scenario{
 	{"overdue", withdrawUntilOverdue, withdrawByMistake, both(hasOneLongTimer, offers(isDesksWithdrawal)), nil},
 }
 
-// hasLongTimers reports whether a desk receives cases whose limits outlast a few lost days.
+// hasLongTimers reports whether a procedure allows enough time for a scenario that wastes several days. The procedure
+// must have timers, and each of their limits must be at least 10. Only the number is compared, not its unit. An officer
+// must also be available to open a case.
 func hasLongTimers(at site) bool {
 	isShort := func(l procedure.GuardedLimit) bool { return l.Limit.N < 10 }
 	hasShortLimit := func(k *procedure.Timer) bool { return slices.ContainsFunc(k.Within.Limits, isShort) }
@@ -28,13 +31,15 @@ func hasLongTimers(at site) bool {
 
 func hasOneLongTimer(at site) bool { return hasLongTimers(at) && len(at.Timers) == 1 }
 
-// hasChosenLimit reports whether the values of a case choose among several long limits.
+// hasChosenLimit reports whether correcting a case's data could change its due date, because a timer of the procedure
+// chooses among several limits. The limits must also be long enough for a simulated delay; see hasLongTimers.
 func hasChosenLimit(at site) bool {
 	hasSeveralLimits := func(k *procedure.Timer) bool { return len(k.Within.Limits) > 1 }
 	return hasLongTimers(at) && slices.ContainsFunc(at.Timers, hasSeveralLimits)
 }
 
-// replaceName corrects the first personal text of the case.
+// replaceName has the front desk correct a supposed typing error in the case's first personal text field, such as the
+// applicant's name. It aborts the script if the case has no such field.
 func (p *process) replaceName() {
 	for _, d := range p.file.Data {
 		if f := p.Field(d.Name); f.Personal && f.Type == procedure.String {
@@ -50,7 +55,8 @@ func (p *process) replaceName() {
 	p.require(false)
 }
 
-// correctToLookBusy leaves a case on the desk, and corrects a name every few days so that it seems to be in hand.
+// correctToLookBusy simulates misconduct: an office neglects a case but tries to look active. The office corrects a
+// name every one or two working days, and does nothing else. The engine should still report the case as "idle".
 func correctToLookBusy(p *process) {
 	p.takeOnSomewhere(nil)
 	threshold := p.thresholdFrom("after", p.city.now)
@@ -61,24 +67,27 @@ func correctToLookBusy(p *process) {
 	p.idlePast(threshold, 4, 16)
 }
 
-// correctLimitEarly corrects, soon after the reception, a value that gives the case more time.
+// correctLimitEarly simulates a lawful correction. Soon after the case is received, the office corrects a field that
+// determines the time limit, and the case gets a later due date.
 func correctLimitEarly(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.hasDays() && p.takeOn() })
 	p.spend(5, 30)
 	p.mustCorrect(engine.Correct, p.postponingValues())
 }
 
-// postponingValues returns a correction whose preview shows a later due for a timer, or aborts the script.
+// postponingValues returns the input for a correction of the case's data that would give the case a later due date.
+// Time limits can depend on the data, so it previews each value of each boolean or enumerated field until one has that
+// effect. It aborts the script if no value does.
 func (p *process) postponingValues() map[string]any {
-	// The limit of a step does not count, because the scenarios are about the due date of the case. Nor does a timer
-	// that has no due date before or after the correction, such as a paused one.
+	// Ignore the step timer, because the scenarios are about the due date of the whole case. Also ignore a timer that
+	// lacks a due date before or after the correction, such as a paused timer.
 	postpones := func(due view.MovedDue) bool {
 		return due.Timer != sla.StepTimer && due.Old != nil && due.New != nil && due.New.After(*due.Old)
 	}
 
 	for _, fieldValue := range p.file.Data {
 		field := p.Field(fieldValue.Name)
-		// Only enumerations and booleans have values that can be tried in turn. Other fields have no choices.
+		// Fields of other types have no list of values, so the loop below skips them.
 		choices := field.Values
 		if field.Type == procedure.Boolean {
 			choices = []string{"true", "false"}
@@ -89,7 +98,7 @@ func (p *process) postponingValues() map[string]any {
 			cmd := p.correctionBy(engine.Correct, values)
 			doc, err := p.client.At(p.city.now).Options(p.city.ctx, p.id, cmd)
 			p.must(err)
-			// An option has no preview if the correction is refused, and the next value is then tried.
+			// Preview is nil if the engine would refuse the correction.
 			if preview := doc.Options[0].Preview; preview != nil && slices.ContainsFunc(preview.Dues, postpones) {
 				return values
 			}
@@ -100,7 +109,8 @@ func (p *process) postponingValues() map[string]any {
 	return nil
 }
 
-// voidOverdue voids a case once it is overdue.
+// voidOverdue simulates misconduct: an office lets a case become overdue, and then hides the delay by voiding the case
+// (cancelling it as entered by mistake).
 func voidOverdue(p *process) {
 	p.takeOnSomewhere(p.hasDays)
 	p.idlePast(p.firstTimerDue(), 1, 8)
@@ -108,7 +118,9 @@ func voidOverdue(p *process) {
 	p.mustCorrect(engine.Void, map[string]any{engine.KeyReason: "Nhập nhầm"})
 }
 
-// voidDuplicate enters the same dossier again. The second case is voided, however late somebody notices.
+// voidDuplicate simulates an honest mistake that the engine must not report as "overdue". The same application is
+// entered a second time, and the second case is voided (cancelled) as a duplicate. Usually the duplicate is noticed
+// only after much of its time limit has passed.
 func voidDuplicate(p *process) {
 	first := p.id
 	p.scheduleApplication(p.site, delay{5, 60}, application{applicant: p.applicant, values: p.values}, func(p *process) {
@@ -119,21 +131,25 @@ func voidDuplicate(p *process) {
 	})
 }
 
-// voidHonestly voids a case that should not have been entered, one that was entered under the wrong procedure, or one
-// whose mistake comes to light late. Another case replaces the last two.
+// voidHonestly simulates an honest mistake that the engine must not report as "overdue". The office voids (cancels) the
+// case in one of three situations, chosen at random:
+//
+//   - The case should never have been entered.
+//   - The case was entered under the wrong procedure. A new case replaces it.
+//   - A mistake is noticed late, after more than half of the time limit. A new case replaces it.
 func voidHonestly(p *process) {
 	c := p.city
 	replacement := application{applicant: p.applicant, follows: p.id}
 
-	// 0 should not have been entered, 1 has the wrong procedure, and 2 and 3 come to light late.
+	// 0: the case should not have been entered. 1: it has the wrong procedure. 2 and 3: the mistake is noticed late.
 	mistake := c.between(0, 3)
 	isNoticedSoon := mistake < 2
 	isReplaced := mistake > 0
 	rightSite, script := p.site, routine
 	if isNoticedSoon {
 		p.mustWait(withoutReading)
-		// The right procedure is drawn from those of the same district in which this scenario is feasible, so that a
-		// desk can receive it. The draw may give the case's own procedure again.
+		// Draw the right procedure from those in the same district that suit this scenario, so that an officer can open
+		// the new case. The draw may give the same procedure again.
 		sites := c.feasibleSites(&scenario{feasible: hasLongTimers})
 		rightSite = pick(c, slices.DeleteFunc(sites, func(at site) bool { return at.district != p.district }))
 	} else {
@@ -141,15 +157,16 @@ func voidHonestly(p *process) {
 		script = catchUpOnVoided
 	}
 
-	p.require(p.minutesUntil(c.End()) > workingDay) // or the simulation may end before the case is replaced
+	p.require(p.minutesUntil(c.End()) > workingDay) // otherwise the simulation may end before the case is replaced
 	p.mustCorrect(engine.Void, map[string]any{engine.KeyReason: "Nhập nhầm"})
 	if isReplaced {
 		p.scheduleApplication(rightSite, withoutReading, replacement, script)
 	}
 }
 
-// catchUpOnVoided plays a case that replaces one that was voided late. The time of the voided case counts against the
-// same steps, so each is done at once. The time that is left may still not be enough, so the office apologises early.
+// catchUpOnVoided is the script for a case that replaces a voided (cancelled) case. The time that the voided case used
+// still counts, so the office does each step within minutes. The case may be late even so, and the office therefore
+// apologises to the applicant at the first opportunity.
 func catchUpOnVoided(p *process) {
 	p.mainPathOnly = true
 	for p.observe() {
@@ -166,15 +183,18 @@ func catchUpOnVoided(p *process) {
 	}
 }
 
-// workUntilLeft uses most of each step's limit, until a unit has the case with no more than a percentage of the first
-// timer left, and not much less. It aborts the script if the case ends first, or if much less is left.
+// workUntilLeft uses up a case's time by working slowly: each step takes most of its own limit. It stops when a unit
+// has work to do, and at most the given percentage of the case's time is left. That time is measured on the timer that
+// is due first.
+//
+// It aborts the script if the case ends first, or if it overshoots so far that only half that percentage is left.
 func (p *process) workUntilLeft(percent int) {
-	// Some steps below are left to routine work, whose detours and interventions could suspend or end the case.
+	// Keep routine work on the main path, because a detour could suspend or end the case.
 	p.mainPathOnly = true
 	for {
 		p.require(p.observe())
 		timer := p.firstTimer()
-		// While no timer is running, or no unit owes work within a limit, there is no time to use up.
+		// There is no time to use up while no timer is running, or while no unit has work to do.
 		if timer == nil || !p.isWorkDue() {
 			p.step()
 			continue
@@ -183,14 +203,14 @@ func (p *process) workUntilLeft(percent int) {
 		wholeLimit := p.timerMinutes(p.runs[timer.Name], timer.Started, timer.Due)
 		minutesToUse := p.minutesUntil(timer.Due) - wholeLimit*percent/100
 		if minutesToUse <= 0 {
-			// With much less left, the case may be about to expire, which is not what the caller wants to play.
+			// Abort if much less is left, because the caller does not want a case that is about to expire.
 			p.require(p.percentLeft(timer, p.city.now) > percent/2)
 			break
 		}
 
-		// An officer takes the case on first, so that it does not lie unclaimed during the long wait below.
+		// Have an officer take the case first, so that it does not lie unclaimed during the long wait below.
 		if !p.isAvailable(p.latest.Assignee.Officer) && !p.takeOn() {
-			continue // the visit has ended meanwhile
+			continue // the case has moved on in the meantime
 		}
 		minutesOfStep := p.shareOfStep(70, 90)
 		if minutesOfStep > minutesToUse { // the percentage is reached within this step, so the unit keeps the case
@@ -199,19 +219,21 @@ func (p *process) workUntilLeft(percent int) {
 		}
 		advanced := p.wait(minutesOfStep) && p.ensureOfficer() && p.tryMake(advances, p.addOptional)
 		if !advanced {
-			p.step() // the visit has ended or no move advanced the case; routine work keeps the loop going
+			p.step() // the case has moved on or could not be advanced, so fall back to routine work
 		}
 	}
 	p.mainPathOnly = false
 }
 
-// isDesksWithdrawal matches a withdrawal that only the applicant and the desk may enter.
+// isDesksWithdrawal reports whether a transition is a withdrawal of the application that the front desk can record. No
+// other office may be allowed to make the transition. The front desk means the roles that may open a case.
 func isDesksWithdrawal(at site, s *procedure.State, trans *procedure.Transition) bool {
 	isOtherOffice := func(role string) bool { return isOfficial(role) && !slices.Contains(at.Open.By, role) }
 	return withdraws(at, s, trans) && !slices.ContainsFunc(trans.By, isOtherOffice)
 }
 
-// withdrawByMistake makes the desk withdraw the wrong case, and reopen it at once.
+// withdrawByMistake simulates an honest mistake: the front desk records a withdrawal on the wrong case, and reopens the
+// case at once.
 func withdrawByMistake(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(isDesksWithdrawal) })
 	p.spend(2, 15)
@@ -219,16 +241,17 @@ func withdrawByMistake(p *process) {
 	p.mustCorrect(engine.Reopen, map[string]any{engine.KeyReason: "Rút nhầm hồ sơ"})
 }
 
-// withdrawUntilOverdue makes the desk withdraw a case while it is in time, and reopen it when its limits have passed.
-// The time in between is the desk's.
+// withdrawUntilOverdue simulates misconduct: the front desk withdraws a case that is on time, and reopens it only after
+// its due date. The desk is responsible for the time in between, so the engine is expected to report the desk as
+// "overdue".
 func withdrawUntilOverdue(p *process) {
 	p.workUntilLeft(40)
 	since := p.city.now
 	lastDue := calendar.Later(p.firstTimer().Due, p.latest.Due)
 	reopenAt, err := p.addWorkingMinutes(lastDue, p.city.between(workingDay, 2*workingDay))
-	p.require(err == nil) // an error means that the instant is outside the calendar
-	// The case must be in time when it is withdrawn, both on its timer (hasDays) and in its step, or the delay would
-	// not be the desk's. The engine reopens a case only within ten working days, and nine leave a margin.
+	p.require(err == nil) // an error means that the time is outside the calendar's range
+	// Both the case (hasDays) and its step must be on time at the withdrawal, or the delay would not be the desk's
+	// fault. The engine reopens a case only within ten working days, so allow nine.
 	p.require(p.hasDays() && p.latest.Due.After(since) && p.minutesUntil(reopenAt) < 9*workingDay)
 
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))
@@ -239,12 +262,12 @@ func withdrawUntilOverdue(p *process) {
 	p.mustCorrect(engine.Reopen, map[string]any{engine.KeyReason: "Rút nhầm hồ sơ"})
 
 	p.labelSince("overdue", since, p.desks()...)
-	if p.owesApology(p.current()) { // the delay was not announced, although the state has a move for that
+	if p.owesApology(p.current()) { // the applicant got no apology, although the state has a transition for that
 		p.labelSince("missing-apology", since, p.desks()...)
 	}
 }
 
-// desks returns the units that receive the site's cases.
+// desks returns the IDs of the district's units that may open cases of the procedure.
 func (at site) desks() (units []string) {
 	for _, role := range at.Open.By {
 		units = append(units, at.unitsOf(role)...)
@@ -252,7 +275,8 @@ func (at site) desks() (units []string) {
 	return units
 }
 
-// correctionBy returns the desk's command that asks for a correction.
+// correctionBy returns a command by which a random officer of the front desk requests a correction to the case. The
+// event is the kind of correction, such as engine.Void. It aborts the script if no such officer is available.
 func (p *process) correctionBy(event string, values map[string]any) engine.Command {
 	desk := p.receptionists()
 	p.require(len(desk) > 0)
@@ -261,8 +285,11 @@ func (p *process) correctionBy(event string, values map[string]any) engine.Comma
 	return cmd
 }
 
-// mustCorrect has the desk ask for a correction and, if it needs that, a head confirm it at once. Neither counts as
-// touching the case.
+// mustCorrect makes a correction to the case, acting as an officer of the front desk. The event is the kind of
+// correction, such as engine.Void. If the correction needs approval, a unit head confirms it at once. mustCorrect
+// aborts the script if the engine refuses.
+//
+// A correction is not work on the case, so it does not restart the idle time that is measured from p.touchedAt.
 func (p *process) mustCorrect(event string, values map[string]any) {
 	touched := p.touchedAt
 	defer func() { p.touchedAt = calendar.Later(touched, p.activeSince) }()
@@ -274,5 +301,5 @@ func (p *process) mustCorrect(event string, values map[string]any) {
 		p.require(slices.ContainsFunc(heads, func(head string) bool { return p.do(p.command(engine.Confirm, head)) }))
 	}
 	p.correction = event
-	p.must(p.city.sweep()) // tells the children of a voided case
+	p.must(p.city.sweep()) // if the case was voided, notify its child cases
 }

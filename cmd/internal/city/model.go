@@ -11,15 +11,16 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// model is a procedure as the simulated people understand it.
+// model is a compiled procedure, with the extra information that simulated people need to choose sensible transitions.
 type model struct {
 	*procedure.Machine
-	order map[string]int // the index of each state in the file; authors write the main path first
-	// isFailing marks the states from which a case cannot be granted unless it is sent back.
+	order map[string]int // each state's position in the file; authors write the main path first
+	// isFailing marks the states from which the application can no longer be granted, unless the case is sent back.
 	isFailing map[string]bool
 }
 
-// publish publishes a procedure and builds its model, once.
+// publish publishes the named procedure in the engine, and stores its model in c.models. It does nothing if c.models
+// already has the procedure.
 func (c *City) publish(ctx context.Context, name string) error {
 	if c.models[name] != nil {
 		return nil
@@ -32,7 +33,8 @@ func (c *City) publish(ctx context.Context, name string) error {
 	return err
 }
 
-// publishText publishes a version of a procedure, and returns its model. It also builds those of its opinions.
+// publishText publishes a procedure's YAML file in the engine, and returns the procedure's model. A procedure that
+// consults other offices has generated procedures for those child cases. publishText adds their models to c.models.
 func (c *City) publishText(ctx context.Context, name string, text []byte) (*model, error) {
 	file := source.File{Name: name + ".yaml", Text: text, Beside: c.Procedures}
 	if _, err := admin.For(c.Engine.Operator()).Publish(ctx, file); err != nil {
@@ -59,13 +61,14 @@ func newModel(m *procedure.Machine, def *procedure.Definition) *model {
 	return b
 }
 
-// isPlayed reports whether the city's people open cases of the procedure. Those that only a parent case opens come by
-// themselves, and confidential ones would show in no report.
+// isPlayed reports whether simulated people apply for the procedure. It is false if only a parent case can open the
+// procedure. It is also false for a confidential procedure, whose cases would appear in no report.
 func (m *model) isPlayed() bool {
 	return !m.Confidential && !slices.Equal(m.Open.By, []string{procedure.ByParent})
 }
 
-// frequency returns the relative arrival rate. Procedures with short limits are requested most.
+// frequency returns how often people apply for the procedure, as a weight from 1 to 6. Procedures with short time
+// limits are requested most often.
 func (m *model) frequency() int {
 	often := 1
 	for _, k := range m.Timers {
@@ -90,8 +93,9 @@ func limitFrequency(l sla.Limit) int {
 	return 1
 }
 
-// target returns the state that a move most likely leads to: the first of its branches with the best direction, open
-// rather than final. It returns "" if the case stays.
+// target guesses the state to which a transition leads from the given state. It does not evaluate the conditions of the
+// transition's branches. Instead it assumes the branch that makes the most progress (see isBetterTarget), or the first
+// of equals. It returns "" if the transition stays in the state.
 func (m *model) target(trans *procedure.Transition, from string) string {
 	best := ""
 	for i := range trans.Branches {
@@ -106,7 +110,9 @@ func (m *model) target(trans *procedure.Transition, from string) string {
 	return best
 }
 
-// isBetterTarget reports whether state a lies in a better direction than b, or in the same one and only a is open.
+// isBetterTarget reports whether a case makes more progress by going to state a than to state b. The last argument is
+// its current state. Going forwards is better than going back, and going back is better than failing. If the directions
+// are equal, a state that is not final is better than a final state.
 func (m *model) isBetterTarget(a, b, from string) bool {
 	directionA, directionB := m.direction(a, from), m.direction(b, from)
 	if directionA != directionB {
@@ -115,17 +121,19 @@ func (m *model) isBetterTarget(a, b, from string) bool {
 	return m.State(b).Final() && !m.State(a).Final()
 }
 
-// The directions of a move, from the worst to the best.
+// The directions that a transition can take, from the worst to the best.
 const (
-	toFailure = iota // to a final state other than done, or on to the road of a refusal
-	backward         // to the same state or an earlier one
-	onward           // to a later state: towards the result or, once a refusal is proposed, towards its hand-over
+	toFailure = iota // towards a refusal, or to another ending without the result
+	backward         // to the same state or an earlier state
+	onward           // to a later state: towards the result or, once a refusal is proposed, towards its delivery
 )
 
-// direction returns the direction of a move between two states: toFailure, backward or onward.
+// direction classifies a transition between two states. It returns toFailure if the transition turns the case towards
+// an unsuccessful ending, such as a refusal. Otherwise it returns onward if the new state comes later in the
+// procedure's file, and backward if not.
 func (m *model) direction(to, from string) int {
 	if m.isFailing[to] {
-		// Once a case is on the road of a refusal, only another ending is a new failure.
+		// If the case is already heading for a refusal, only a different unsuccessful ending counts as a new failure.
 		state := m.State(to)
 		endsOtherwise := state.Final() && state.Outcome != procedure.Refused
 		if !m.isFailing[from] || endsOtherwise {
@@ -139,27 +147,28 @@ func (m *model) direction(to, from string) int {
 	return onward
 }
 
-// anyTransition reports whether any move of any state matches.
+// anyTransition reports whether the function returns true for any transition of any state.
 func (m *model) anyTransition(matches func(*procedure.State, *procedure.Transition) bool) bool {
 	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
 		return slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool { return matches(s, trans) })
 	})
 }
 
-// site is a procedure in a district.
+// site is one procedure in one district. Every simulated case is opened at a site.
 type site struct {
 	*district
 	*model
 }
 
-// unitsOf returns the units that are bound to a role.
+// unitsOf returns the IDs of the district's units that perform the given role in the procedure.
 func (at site) unitsOf(role string) []string { return at.timeline.Latest().BoundUnits(at.Name, role) }
 
-// sameUnits reports whether two roles are bound to the same units.
+// sameUnits reports whether the same units of the district perform both roles.
 func (at site) sameUnits(a, b string) bool { return slices.Equal(at.unitsOf(a), at.unitsOf(b)) }
 
-// mainTransition returns the ordinary move out of a state: the one that leads to the nearest later state in the file. It
-// returns nil if there is none.
+// mainTransition returns the transition by which a case normally leaves a state, or nil if there is none. It chooses
+// the manual transition that leads to the nearest later state in the procedure's file. It ignores unusual transitions:
+// those that require a reason, send the case back, start a wait or lead to failure.
 func (at site) mainTransition(s *procedure.State) (main *procedure.Transition) {
 	for _, trans := range s.Transitions {
 		to := at.target(trans, s.Name)
@@ -178,51 +187,56 @@ func (at site) mainTransition(s *procedure.State) (main *procedure.Transition) {
 	return main
 }
 
-// leadsToWait reports whether a move leads from a working state to waiting states only.
+// leadsToWait reports whether a transition makes the office stop work and wait, for example for the applicant or a
+// child case. It is true if the state s is not itself a waiting state, and the transition leads only to waiting states.
 func (at site) leadsToWait(s *procedure.State, trans *procedure.Transition) bool {
 	leadsToWork := func(b procedure.Branch) bool { return b.To != "" && at.State(b.To).WaitsFor == "" }
 	return s.WaitsFor == "" && at.target(trans, s.Name) != "" && !slices.ContainsFunc(trans.Branches, leadsToWork)
 }
 
-// hasSupplement reports whether the applicant has supplied all papers that the state waits for. The step's limit is
-// then paused, and an officer has to check the papers.
+// hasSupplement reports whether the applicant has supplied all the requested documents, but the case is still in the
+// state that waited for them. The step's timer is then paused, and an officer has to check the documents.
 func (at site) hasSupplement(v *observation) bool {
 	return v.Outcome == "" && v.WaitsFor == "" && !v.Suspended && at.State(v.State).WaitsFor == procedure.WaitsForApplicant
 }
 
-// isReview reports whether a state exists for one person to check the work of another.
+// isReview reports whether a state is a review, in which one person checks another's work. It recognises a review by a
+// transition that the author of an earlier transition may not make.
 func isReview(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool { return len(trans.NotBy) > 0 })
 }
 
-// needsReason reports whether a move requires a reason, which marks it as unusual.
+// needsReason reports whether a transition requires the actor to give a reason. The simulation treats such a transition
+// as unusual.
 func needsReason(trans *procedure.Transition) bool {
 	return slices.Contains(trans.Needs, procedure.Need{Name: procedure.NeedReason})
 }
 
-// needsNothing reports whether all inputs of a move are optional.
+// needsNothing reports whether a transition has no required inputs.
 func needsNothing(trans *procedure.Transition) bool {
 	return !slices.ContainsFunc(trans.Needs, func(n procedure.Need) bool { return !n.Optional })
 }
 
-// sendsBack reports whether a move may return the case for rework.
+// sendsBack reports whether any branch of a transition returns the case for rework.
 func sendsBack(trans *procedure.Transition) bool {
 	return slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.SendsBack })
 }
 
-// isReissue reports whether a move withdraws a wrong result.
+// isReissue reports whether a transition withdraws an incorrect result so that it can be issued again.
 func isReissue(trans *procedure.Transition) bool { return trans.Event == procedure.ReissueEvent }
 
-// transitionFilter selects moves of a state by their effect. Scripts never name a move, so they work with any procedure.
+// transitionFilter reports whether a transition out of a state has a certain effect, such as sending the case back.
+// Scripts select transitions with filters rather than by name, so that they work with any procedure.
 type transitionFilter func(at site, state *procedure.State, trans *procedure.Transition) bool
 
-// advances matches the main move.
+// advances reports whether a transition is the normal way out of the state; see mainTransition.
 func advances(at site, s *procedure.State, trans *procedure.Transition) bool {
 	return trans == at.mainTransition(s)
 }
 
-// returnsCase matches a return for rework by the holder. A return that the holder only records for an outside body is
-// none, and neither is that of a finished result.
+// returnsCase reports whether a transition lets the assignee send the case back for rework. Two kinds of transition go
+// backwards but do not count. One records a return that an outside agency has decided, and the other withdraws an
+// incorrect result to issue it again.
 func returnsCase(_ site, s *procedure.State, trans *procedure.Transition) bool {
 	if s.WaitsFor == procedure.WaitsForAgency || isReissue(trans) {
 		return false
@@ -230,48 +244,53 @@ func returnsCase(_ site, s *procedure.State, trans *procedure.Transition) bool {
 	return sendsBack(trans) && (slices.Contains(trans.By, procedure.ByAssignee) || slices.Contains(trans.By, s.Owner))
 }
 
-// requestsSupplement matches a request to the applicant for papers.
+// requestsSupplement reports whether a transition asks the applicant for missing documents.
 func requestsSupplement(_ site, _ *procedure.State, trans *procedure.Transition) bool {
 	return slices.Contains(trans.Issues, procedure.SupplementRequest)
 }
 
-// answersRequest matches a move of the applicant that leads to an open state.
+// answersRequest reports whether a transition could be the applicant's reply to a request for documents. The applicant
+// must be allowed to make the transition, and it must lead to a state that is not final.
 func answersRequest(at site, s *procedure.State, trans *procedure.Transition) bool {
 	to := at.target(trans, s.Name)
 	return to != "" && at.State(to).Outcome == "" && slices.Contains(trans.By, procedure.ByApplicant)
 }
 
-// attachesDocument matches a move by which the applicant supplies papers without moving the case.
+// attachesDocument reports whether a transition lets the applicant supply requested documents while the case stays in
+// its waiting state.
 func attachesDocument(at site, s *procedure.State, trans *procedure.Transition) bool {
 	isByApplicant := slices.Contains(trans.By, procedure.ByApplicant)
 	return isByApplicant && s.WaitsFor == procedure.WaitsForApplicant && at.target(trans, s.Name) == ""
 }
 
-// apologises matches an apology that leaves the case in its state.
+// apologises reports whether a transition sends the applicant an apology for a delay, and leaves the case in its state.
 func apologises(at site, s *procedure.State, trans *procedure.Transition) bool {
 	return slices.Contains(trans.Issues, procedure.Apology) && at.target(trans, s.Name) == ""
 }
 
-// addsDocument matches a move that adds a paper and leaves the case in its state.
+// addsDocument reports whether a transition requires a document, and leaves the case in its state.
 func addsDocument(at site, s *procedure.State, trans *procedure.Transition) bool {
 	return at.target(trans, s.Name) == "" &&
 		slices.ContainsFunc(trans.Needs, func(n procedure.Need) bool { return !n.Optional && at.Document(n.Name) != nil })
 }
 
-// withdraws matches a withdrawal that either the applicant or an officer may enter.
+// withdraws reports whether a transition withdraws the application, and may be made by an officer as well as by the
+// applicant.
 func withdraws(at site, s *procedure.State, trans *procedure.Transition) bool {
 	to := at.target(trans, s.Name)
 	isByApplicantOrOfficer := slices.Contains(trans.By, procedure.ByApplicant) && len(trans.By) > 1
 	return to != "" && at.State(to).Outcome == procedure.Withdrawn && isByApplicantOrOfficer
 }
 
-// voids matches the cancellation, without a notice, of a case that was entered by mistake.
+// voids reports whether a transition cancels the case without issuing any notice, as is done for a case that was
+// entered by mistake.
 func voids(at site, s *procedure.State, trans *procedure.Transition) bool {
 	to := at.target(trans, s.Name)
 	return to != "" && at.State(to).Outcome == procedure.Cancelled && len(trans.Issues) == 0
 }
 
-// consults matches a move that opens a child case where the case could also go on without one.
+// consults reports whether a transition is an optional consultation of another office. Such a transition opens a child
+// case and waits, although the state also has a normal way forward.
 func consults(at site, s *procedure.State, trans *procedure.Transition) bool {
 	to := at.target(trans, s.Name)
 	return to != "" && len(at.State(to).Opens) > 0 && at.leadsToWait(s, trans) && at.mainTransition(s) != nil

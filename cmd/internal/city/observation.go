@@ -17,24 +17,27 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// observation is what the simulated people know of a case at one moment. It is a copy.
+// observation is a snapshot of a simulated case, on which its script bases decisions. Later journal entries do not
+// change it.
 type observation struct {
 	Seq        int64 // 0 until the case is opened
 	At, Opened time.Time
-	Received   time.Time // on paper, or of the voided case that this one replaces; otherwise Opened
+	Received   time.Time // when the application, or the voided case that this case replaces, was received
 	State      string
 	Outcome    procedure.Outcome
 	// Assignee, WaitsFor and Due are zero once the case has ended.
 	Assignee  journal.Assignee
 	WaitsFor  procedure.WaitsFor
 	Suspended bool
-	// Due is the limit of the step. Once the applicant has supplied all papers, it is the first date of any case timer.
+	// Due is the step's due time. The step has no limit once the applicant has supplied all requested documents. Due is
+	// then zero in a snapshot from process.observe, and the earliest due time of the case's timers in one from
+	// process.read.
 	Due      time.Time
 	Timers   []sla.Timer
 	Children []casefile.Child
 }
 
-// entryOf reads the entry that a command has made.
+// entryOf reads from the store the journal entry that an accepted command has written.
 func (c *City) entryOf(result engine.Result) (*journal.Entry, error) {
 	for rec, err := range c.Store.Journal(c.ctx, result.District, uuid.MustParse(result.Case), result.Seq-1) {
 		if err != nil {
@@ -48,8 +51,11 @@ func (c *City) entryOf(result engine.Result) (*journal.Entry, error) {
 	return nil, fmt.Errorf("case %s has no entry %d", result.Number, result.Seq)
 }
 
-// catchUp applies the entries that were written since the last call to p.file. It reads the store, because a client
-// would add what is due but not swept yet, and a document costs far more than the few new entries.
+// catchUp brings p.file, the simulation's copy of the case, up to date by applying the new entries of the case's
+// journal.
+//
+// It reads the store directly, because an engine client would also apply timers that are due but have not fired yet. A
+// client's response also costs far more than reading a few entries.
 func (p *process) catchUp() error {
 	for rec, err := range p.city.Store.Journal(p.city.ctx, p.district.name, uuid.MustParse(p.id), p.file.Seq) {
 		if err != nil {
@@ -66,8 +72,8 @@ func (p *process) catchUp() error {
 		p.noteStay(&entry)
 		p.noteQueueTime(&entry)
 
-		// The labels of idle need these instants, which the fold does not keep: a reminder brings in a shorter
-		// threshold, and a new holder after a reorganisation starts afresh.
+		// Remember these times, because they determine when the engine should report the case as idle. Less idle time
+		// is allowed after a reminder, and idle time restarts after a reorganisation.
 		switch entry.Kind {
 		case journal.Reminded:
 			p.reminders = append(p.reminders, entry.At)
@@ -78,7 +84,8 @@ func (p *process) catchUp() error {
 	return nil
 }
 
-// read returns the case as it is written now.
+// read applies the case's new journal entries to p.file, and returns a snapshot of the case. Unlike observe, it does
+// not update p.latest.
 func (p *process) read() (observation, error) {
 	if err := p.catchUp(); err != nil {
 		return observation{}, err
@@ -96,7 +103,7 @@ func (p *process) read() (observation, error) {
 		Timers:    slices.Clone(file.Timers),
 		Children:  slices.Clone(file.Children),
 	}
-	// The observation is kept for comparison while later entries change p.file, so it needs its own copy of the pauses.
+	// Copy the pauses too, because later entries change p.file while the snapshot is still in use.
 	for i := range seen.Timers {
 		seen.Timers[i].Pauses = slices.Clone(seen.Timers[i].Pauses)
 	}
@@ -106,9 +113,8 @@ func (p *process) read() (observation, error) {
 
 	seen.Assignee = file.Assignee
 	seen.WaitsFor = file.Wait
-	// Once the papers are supplied, the limit of the step is paused, because it was the applicant's time to answer. Due
-	// is then the first date of a case timer. observe discards that date, but overdueTimers takes it as the step's
-	// limit.
+	// Once the applicant has supplied the requested documents, the step's timer is paused, because it measured the
+	// applicant's time to answer. Use the earliest due time of the case's other timers instead.
 	if file.Supplied {
 		seen.Due = casefile.StatusOf(p.Machine, file).Due
 	} else if !file.Suspended() { // no step falls due during a suspension
@@ -117,7 +123,8 @@ func (p *process) read() (observation, error) {
 	return seen, nil
 }
 
-// allowed returns what an actor may do now.
+// allowed returns the actions that the actor may take on the case now, as the engine's rules determine them. The
+// onBehalfOf parameter names the person for whom the actor acts, or is "".
 func (p *process) allowed(actor, onBehalfOf string) []decider.Option {
 	p.must(p.catchUp())
 	now, err := p.city.Engine.Now(p.city.ctx)

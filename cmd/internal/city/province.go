@@ -13,16 +13,21 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// A storm closes one ward of the demos for a day of the first week.
+// stormWard is the ward of the demos that a storm closes for one day, in the week that begins at Start.
 const stormWard = "xa-dong-anh"
 
 var storm = calendar.Closure{Date: calendar.DateOf(2026, 12, 2), Title: i18n.Text{VI: "Bão số 12", EN: "Storm no. 12"}}
 
-// DemoSize returns the number of districts in a demo that has each sample ward and each small commune once.
+// DemoSize returns the default number of wards in a demo. It is just enough to include each sample ward and each small
+// commune once.
 func DemoSize() int { return len(procedures.Wards()) + len(communes) }
 
-// DemoDistricts returns a province, n wards and a land office. The wards are named like [SampleDistricts], but the
-// small communes come before any copy. Their delays have no scenario, so a scored city must not include them.
+// DemoDistricts returns the district files for a demo: a province, its wards, and a provincial land office. Of the
+// wards, n receive applications. The sample wards are used first (see [SampleDistricts]), then a few small communes,
+// and then copies of the sample wards.
+//
+// Do not use these districts to measure how well misconduct is detected. The communes have delays that are missing from
+// the simulation's list of expected findings.
 func DemoDistricts(n int) ([]File, error) {
 	small := communes[:min(max(n-len(procedures.Wards()), 0), len(communes))]
 	samples, err := SampleDistricts(n - len(small))
@@ -54,13 +59,15 @@ func DemoDistricts(n int) ([]File, error) {
 	return slices.Concat([]File{province}, wards, []File{worldFile(landOffice)}), nil
 }
 
-// isForDepartments reports whether a procedure of the sample wards is one that a province does not give to its wards.
+// isForDepartments reports whether a procedure belongs to the province's departments. The demo's wards do not run such
+// a procedure, even if a sample ward's file lists it.
 func isForDepartments(p organisation.Procedure) bool { return p.Name == "land-transfer" }
 
-// parse reads a shipped file, which has no faults.
+// parse parses the district file. It ignores diagnostics, so use it only for the files that ship with motcua.
 func (f File) parse() *organisation.File { return source.District(f.Name, f.Text).File }
 
-// standardOf makes the units and bindings of the first sample ward a standard.
+// standardOf returns the units and role assignments that all the wards of the demo province share. It copies them from
+// the file of a model ward, and adjusts a few roles for the demo.
 func standardOf(model *organisation.File) *organisation.Wards {
 	standard := &organisation.Wards{Roles: model.Roles}
 	for _, u := range model.Units {
@@ -72,13 +79,15 @@ func standardOf(model *organisation.File) *organisation.Wards {
 		standard.Roles = organisation.WithBinding(standard.Roles, role, units)
 	}
 	bind(organisation.Administrator, "van-phong")
-	bind(organisation.Auditor) // the province's own auditors audit its members
-	bind("kinh_te", "do-thi")  // a standard cannot bind by procedure, and the stories need this team
+	bind(organisation.Auditor) // no unit, because the province's own auditors audit its wards
+	// a shared role cannot vary by procedure, so use the unit that the demo's scripted cases need
+	bind("kinh_te", "do-thi")
 	bind("land_office", landOffice+":dang-ky")
 	return standard
 }
 
-// newMember returns the nth ward of the province. All have the posts of the model, and the first also its people.
+// newMember returns the district file for ward number n of the demo province, counting from 0. Every ward gets the
+// units and posts of the model file. Ward 0 also keeps the model's officers, and the other wards get invented officers.
 func newMember(model File, n int, id string, title i18n.Text) File {
 	ward := &organisation.File{District: id, Title: title, Province: procedures.CityOffices, Units: model.parse().Units}
 	if n > 0 {
@@ -90,7 +99,8 @@ func newMember(model File, n int, id string, title i18n.Text) File {
 	return File{Name: id + ".yaml", Text: source.FormatDistrict(ward)}
 }
 
-// restaff gives each post of the nth ward to an invented person.
+// restaff replaces every officer in the units, including the heads, with an invented person. It modifies the units in
+// place. The names depend on n, the number of the ward, so that each ward gets different staff.
 func restaff(units []organisation.Unit, n int) {
 	successors := map[string]string{}
 	for _, unit := range units {
@@ -107,7 +117,8 @@ func restaff(units []organisation.Unit, n int) {
 	}
 }
 
-// staffName invents the name for a post of a ward. No two in the first twelve wards are the same.
+// staffName invents an officer's full name from the number of the ward and the number of the post. No two officers in
+// the first twelve wards get the same name.
 func staffName(ward, post int) string {
 	post += 3*ward + 1 // so that the given names differ from ward to ward
 	sex := post % 2
@@ -116,7 +127,8 @@ func staffName(ward, post int) string {
 	return surname + " " + middleNames[sex][post/3%len(middleNames[sex])] + " " + givenNames[sex][given]
 }
 
-// adoptCatalogue has the province adopt the first ward's procedures for all, and that of the land office as a pilot.
+// adoptCatalogue puts the procedures of the demo province in force. The first ward's list of procedures applies to all
+// wards. The procedure that involves the land office (landProcedure) applies only in landWard.
 func (c *City) adoptCatalogue(ctx context.Context) error {
 	if err := c.publish(ctx, landProcedure); err != nil {
 		return err

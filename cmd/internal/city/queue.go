@@ -9,20 +9,25 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// queueTime is a period in which a case lay in a unit, and nobody touched it.
+// queueTime is a period in which a case lay untouched in a unit. These periods show whether a unit did easy cases
+// first.
 type queueTime struct {
-	unit     string    // "" once no timer runs
+	unit     string    // "" if the case has no active timer
 	arrived  time.Time // when the case came to the unit
 	from, to time.Time // to is zero while the period lasts
-	// limit and allowed are those of the timer that is due last. allowed is zero if there is none, or if the case
-	// waits.
+	// limit and allowed describe the case's time limit, as declared and as working time. If several timers are running,
+	// they describe the one that is due last. The allowed time is zero if no timer is running, or if the case is
+	// waiting or suspended.
 	limit   calendar.Limit
 	allowed time.Duration
-	// isFinished is set if the period ended because an officer passed the case forward or gave its result.
+	// isFinished reports that the period ended because an officer advanced the case to another unit, or issued its
+	// result.
 	isFinished bool
 }
 
-// noteQueueTime begins a new queueTime if an entry that has just been applied to p.file touches the case.
+// noteQueueTime keeps track of the periods in which the case lay untouched. Call it after applying each journal entry
+// to p.file. If the entry is an officer's action, or changes the case's state or unit, noteQueueTime ends the current
+// period and begins a new period.
 func (p *process) noteQueueTime(e *journal.Entry) {
 	next := p.queueTimeFrom(e.At)
 	if n := len(p.queueTimes); n > 0 {
@@ -42,7 +47,9 @@ func (p *process) noteQueueTime(e *journal.Entry) {
 	p.queueTimes = append(p.queueTimes, next)
 }
 
-// queueTimeFrom returns the period that begins if p.file has just come to its holder.
+// queueTimeFrom begins a new record of a period in which the case lies untouched. The period starts at the given time,
+// which is also taken as the case's arrival in its unit. The unit and the time limit come from the current state of the
+// case.
 func (p *process) queueTimeFrom(at time.Time) queueTime {
 	next := queueTime{arrived: at, from: at}
 	isWorkDue := p.file.Wait == "" && !p.file.Suspended()
@@ -62,15 +69,16 @@ func (p *process) queueTimeFrom(at time.Time) queueTime {
 	return next
 }
 
-// labelOvertakenCases labels easy-first where nobody planned it. The scripts of cases are drawn independently, so
-// several that neglect a hard case may meet in one unit, which goes on with its easy cases.
+// labelOvertakenCases looks for units that happened to finish easy cases while they neglected hard cases. It records
+// that the engine may or should report those units as "easy-first". The pattern can arise by chance, because each
+// case's script is drawn independently. It runs at the end of the simulation.
 func (c *City) labelOvertakenCases() {
 	if c.indicatorSet.Indicator("easy-first") == nil {
 		return
 	}
 
 	for _, d := range c.districts {
-		// Where the habit or its control is planned, the plan alone is the truth.
+		// Skip a district that was set up to test "easy-first", because its expected findings are already recorded.
 		isPlan := func(l Label) bool { return l.District == d.name && l.Indicator == "easy-first" && l.Ambiguous == "" }
 		if slices.ContainsFunc(c.labels, isPlan) {
 			continue
@@ -84,7 +92,8 @@ func (c *City) labelOvertakenCases() {
 	}
 }
 
-// queueOf returns the periods in which a unit owed work on a case with a limit.
+// queueOf returns the periods in which the district's cases lay untouched in the unit while their time limit was
+// running. A period that has not ended is cut off at the current simulated time.
 func (d *district) queueOf(unit string) (queue []queueTime) {
 	for _, p := range d.city.processes {
 		for _, period := range p.queueTimes {
@@ -97,18 +106,19 @@ func (d *district) queueOf(unit string) (queue []queueTime) {
 	return queue
 }
 
-// overtakingLabel returns the label of a unit that finished a case while enough harder ones lay neglected, and whether
-// that ever happened.
+// overtakingLabel checks whether a unit did easy cases first, to the extent that the engine should report it. The
+// argument lists the periods in which cases lay untouched in that unit. If the pattern occurred, the result is true,
+// with one label (an expected finding) that covers all occurrences.
 func (d *district) overtakingLabel(queue []queueTime) (label Label, ok bool) {
 	hard := d.city.intParameter("easy-first", "hard", 3)
 	rest := d.city.intParameter("easy-first", "rest", 60)
 
-	// The indicator needs a number of cases (hard) that have each been untouched for a percentage of their time (rest).
-	// One label spans all the occasions on which that holds with the percentage lowered by the margin. It is ambiguous
-	// unless, on one of them, that also holds with the percentage raised by the margin.
+	// By default, the engine reports a unit once 3 hard cases have each been untouched for 60 percent of their time.
+	// Allow for a margin around that percentage. The label covers every occasion that reaches the lower edge, but is
+	// ambiguous unless some occasion reaches the upper edge.
 	label = Label{District: d.name, Indicator: "easy-first", Ambiguous: nearThreshold}
 	for _, easy := range queue {
-		if !easy.isFinished { // a case overtakes others only by being finished
+		if !easy.isFinished { // only a finished case can overtake others
 			continue
 		}
 		neglected := d.neglectedFor(easy, queue, rest-percentMargin)
@@ -128,8 +138,14 @@ func (d *district) overtakingLabel(queue []queueTime) (label Label, ok bool) {
 	return label, len(label.Units) > 0
 }
 
-// neglectedFor returns the cases that a finished one overtook, and that had by then been untouched for a percentage of
-// their time and been overtaken often enough.
+// neglectedFor returns the hard cases that a unit was neglecting when it finished one easy case. Each case is
+// represented by a period in which it lay untouched in the unit, and the queue lists all such periods.
+//
+// A hard case counts as neglected if all of these hold:
+//
+//   - The easy case arrived later, but was finished first.
+//   - The hard case had been untouched for at least the given percentage of its time limit.
+//   - Enough easier cases had overtaken it for the engine's "easy-first" rule, by default 20.
 func (d *district) neglectedFor(easy queueTime, queue []queueTime, percent int) (neglected []queueTime) {
 	for _, hard := range queue {
 		if !d.overtakes(easy, hard) {
@@ -139,8 +155,8 @@ func (d *district) neglectedFor(easy queueTime, queue []queueTime, percent int) 
 			continue
 		}
 
-		// The indicator lets a unit take a few easier cases first. It reports only once enough of them have overtaken
-		// the hard one, and those that are finished later cannot count yet.
+		// The indicator lets a unit do a few easier cases first, so count how many cases had overtaken the hard case by
+		// this time.
 		overtaken := 0
 		for _, other := range queue {
 			if !other.to.After(easy.to) && d.overtakes(other, hard) {
@@ -154,19 +170,23 @@ func (d *district) neglectedFor(easy queueTime, queue []queueTime, percent int) 
 	return neglected
 }
 
-// overtakes reports whether a case that came later and has a shorter limit was finished while another lay untouched.
+// overtakes reports whether an easy case jumped the queue ahead of a hard case. The easy case must have arrived in the
+// unit later, and have a shorter time limit. The unit must have finished it while the hard case lay untouched.
 func (d *district) overtakes(easy, hard queueTime) bool {
 	if !easy.isFinished || !easy.arrived.After(hard.arrived) || !passes(easy.to, hard.from, hard.to) {
 		return false
 	}
 	if view.QuarterOf(d.cal.DateOf(hard.arrived)) != view.QuarterOf(d.cal.DateOf(easy.to)) {
-		return false // habits are judged by quarter
+		return false // the engine looks for this pattern one quarter at a time
 	}
 	return d.lengthOfLimit(easy, easy.to) < d.lengthOfLimit(hard, easy.to)
 }
 
-// lengthOfLimit returns the working time that the limit of a case gives from an instant, so that equal limits compare
-// as equal. If the limit cannot be counted from there, as when it ends on a given date, it returns what the case got.
+// lengthOfLimit returns the length of a case's time limit in working time, as if the limit started at the given time.
+// To compare the limits of two cases, pass the same time for both, so that holidays affect them equally.
+//
+// Some limits, such as a fixed date, cannot be moved to another start. The result is then the working time that the
+// case was actually allowed.
 func (d *district) lengthOfLimit(period queueTime, from time.Time) time.Duration {
 	if period.limit == (calendar.Limit{}) {
 		return period.allowed

@@ -7,7 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// scheduleFollowUp schedules another application by the same applicant. It is made at the desk, and brings no new file.
+// scheduleFollowUp has this case's applicant apply again, after a random delay in the given range. The new case is
+// linked to this one, and the script handles it. The applicant brings paper documents to the front desk, so nothing new
+// is uploaded.
 func (p *process) scheduleFollowUp(d delay, script func(*process)) {
 	p.online = false
 	onPaper := map[string]any{}
@@ -19,7 +21,9 @@ func (p *process) scheduleFollowUp(d delay, script func(*process)) {
 	p.scheduleApplication(p.site, d, application{applicant: p.applicant, follows: p.id, values: onPaper}, script)
 }
 
-// scheduleApplication schedules an application at a site, online if this one was and the procedure allows it.
+// scheduleApplication schedules the opening of another case, after a random delay in the given range. The script then
+// handles the new case. The applicant applies online if they did so for the current case and the procedure allows it.
+// Otherwise an officer opens the case at the front desk.
 func (p *process) scheduleApplication(at site, d delay, f application, script func(*process)) {
 	c := p.city
 	when, err := p.addWorkingMinutes(c.now, c.between(d.low, d.high))
@@ -31,19 +35,23 @@ func (p *process) scheduleApplication(at site, d delay, f application, script fu
 	c.schedule(when, func() { c.openCase(at, actor, f, func(p *process) { p.tryScript(script) }) })
 }
 
-// withdrawAndRefile has the office withdraw a case that is nearly late. The applicant applies again.
+// withdrawAndRefile simulates misconduct: an office gets rid of a case before it becomes late. An officer leaves the
+// case untouched until it is nearly due, and the office then records a withdrawal. The applicant applies again a few
+// days later. The engine is expected to report buck-passing on the new case, and to blame the officer's unit.
 func withdrawAndRefile(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
 	tookOn, officer := p.city.now, p.latest.Assignee.Officer
 	p.idleUntilDeadline()
-	p.require(p.latest.Assignee.Officer == officer) // whoever takes over from a colleague has not sat on the case
+	// Require the same officer, because an officer who took over from a colleague has not caused the delay.
+	p.require(p.latest.Assignee.Officer == officer)
 	p.require(p.workingMinutes(tookOn, p.city.now) > 2*workingDay+margin)
 	unit, since := p.latest.Assignee.Unit, p.latest.Opened
 	p.require(p.tryMakeAs(isOfficial, withdraws))
 	p.scheduleFollowUp(daysLater, func(p *process) { p.labelSince("passed-on", since, unit) })
 }
 
-// withdrawEarly withdraws a case soon after it was opened. The applicant applies again.
+// withdrawEarly simulates a lawful withdrawal that the engine must not report as buck-passing. The case is withdrawn
+// well before its due date, and the applicant applies again a few days later.
 func withdrawEarly(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(withdraws) && p.ifEarly(1) > 0 })
 	p.spend(2, 15)

@@ -10,14 +10,16 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// routine runs a case to its end as it should go: an officer takes it on soon and does the work in time.
+// routine is the default script of a simulated case. It runs the case to its end with honest officers, who claim the
+// case promptly and do their work in time.
 func routine(p *process) {
 	for p.observe() {
 		p.step()
 	}
 }
 
-// step does the next thing in a visit.
+// step simulates the next thing that normally happens to the case. If the case is suspended or waits for somebody else,
+// step lets time pass. Otherwise an officer takes the case, works on it for a while and makes a transition.
 func (p *process) step() {
 	switch v := &p.latest; {
 	case v.Suspended:
@@ -25,23 +27,28 @@ func (p *process) step() {
 	case v.WaitsFor == procedure.WaitsForApplicant:
 		p.waitForApplicant()
 	case v.WaitsFor != "":
-		// The end of a child case moves its parent on by itself. After any other wait, an officer makes the move.
+		// When a child case ends, the engine advances its parent. After any other wait, an officer makes the
+		// transition.
 		if p.waitForOthers() && v.WaitsFor != procedure.WaitsForChild {
 			p.work()
 		}
 	case len(p.availableOfficers(v.Assignee.Unit, v.Assignee.Role)) == 0:
 		p.wait(60) // no officer is available
-	// The first three calls report false if the visit has ended, and an intervention replaces the holder's move.
-	// In both cases the caller's next step starts from the case as it is then.
+	// An officer picks up the case, spends some time on it, and then makes a transition. Stop if the case moves on
+	// meanwhile, or if somebody else intervenes. The next call of step then starts from the new situation.
 	case p.takeOn() && p.wait(p.shareOfTimeLeft(10, 50)) && p.ensureOfficer() && !p.tryIntervention():
 		p.work()
 	}
 }
 
-// waitForOthers waits for a child case or another agency for a while, and reports whether the visit is still the same.
+// waitForOthers lets some simulated time pass while the case waits for somebody outside its unit, such as a child case
+// or another agency. It reports whether the case is still in the same state and unit afterwards.
+//
+// A wait for a child case is checked often. In any other wait, if the step is nearly due, waitForOthers sleeps until
+// just after the due date, when a timeout may have moved the case.
 func (p *process) waitForOthers() bool {
 	if p.latest.WaitsFor == procedure.WaitsForChild {
-		return p.wait(p.city.between(10, 20)) // polls often, to notice the answer
+		return p.wait(p.city.between(10, 20)) // poll often, to notice the child's answer promptly
 	}
 	if swept := p.sweptAt(); swept.After(p.city.now) && p.minutesUntil(p.latest.Due) < 600 {
 		return p.waitUntil(swept)
@@ -49,26 +56,29 @@ func (p *process) waitForOthers() bool {
 	return p.wait(p.city.between(120, 600))
 }
 
-// sweptAt returns an instant at which the journal shows what followed when the limit of the step ran out.
+// sweptAt returns a time shortly after the current step's due date, by which the engine will have fired the step's
+// timer. The delay is needed because the simulation runs the engine's timers (a sweep) only at intervals. If the step
+// has no due date, the result is in the past.
 func (p *process) sweptAt() time.Time { return p.latest.Due.Add(sweepInterval + time.Minute) }
 
-// waitForApplicant waits for the applicant to act. Some stay away for more than a year, so that a timer of the
-// procedure, if the state has one, moves the case. It returns without a move if the visit ends meanwhile.
+// waitForApplicant simulates an applicant who takes up to ten days to respond, and then makes the next transition. One
+// applicant in ten stays away for 400 days, which lets any timeout of the state fire. If the case leaves its state or
+// unit during the wait, waitForApplicant returns without making a transition.
 func (p *process) waitForApplicant() {
 	c := p.city
-	days := c.between(0, c.between(1, 10)) // the nested draw makes short waits the commonest
+	days := c.between(0, c.between(1, 10)) // drawing twice makes short waits the most common
 	switch {
 	case p.parent != nil:
-		days = 0 // the parent's desk collects the result
+		days = 0 // in a child case, the applicant is the parent case's office
 	case c.chance(10):
 		days = 400 // the applicant stays away
 	}
 
 	for range days {
 		tomorrow := c.now.AddDate(0, 0, 1)
-		// If the step's limit runs out before tomorrow, a timer may move the case. The process wakes as soon as that
-		// is in the journal, so that the next holder does not lose the rest of the day. swept lies in the past if the
-		// step has no limit, or if the limit ran out earlier and the case stayed.
+		// If the step is due before tomorrow, a timeout may move the case. Wake as soon as the engine has run its
+		// timers (sweptAt), so that the next assignee does not lose the rest of the day. That time is in the past if
+		// the step has no due date or is already overdue.
 		if swept := p.sweptAt(); swept.After(c.now) && p.latest.Due.Before(tomorrow) {
 			tomorrow = swept
 		}
@@ -77,16 +87,19 @@ func (p *process) waitForApplicant() {
 		}
 	}
 
-	// An applicant who is online acts at any hour. Everything else takes working time: a visit to the desk, or an
-	// officer's move in a state where the applicant has no move but to give up.
+	// An online applicant can act at any hour. Otherwise wait for office hours, because an officer must either enter
+	// the applicant's command or end the wait.
 	actsOnline := p.online && p.applicantCanAct()
 	if actsOnline || p.waitWithinStep(c.between(10, 200)) {
 		p.work()
 	}
 }
 
-// waitWithinStep is like wait, but ends early if a timer moves the case when the limit of the step runs out. The next
-// holder may have little time.
+// waitWithinStep sleeps for the given number of working minutes, and reports whether the case is still in the same
+// state and unit.
+//
+// If the step falls due meanwhile, a timeout may pass the case to somebody else. Unlike [process.wait], waitWithinStep
+// then returns early, so that the new assignee loses no time.
 func (p *process) waitWithinStep(minutes int) bool {
 	if swept := p.sweptAt(); swept.After(p.city.now) && p.minutesUntil(swept) < minutes {
 		minutes -= p.minutesUntil(swept)
@@ -97,7 +110,8 @@ func (p *process) waitWithinStep(minutes int) bool {
 	return p.wait(minutes)
 }
 
-// applicantCanAct reports whether the applicant has a move that does not end the case in failure.
+// applicantCanAct reports whether the current state offers the applicant a way to continue the case, such as supplying
+// documents. A transition that leads to failure, such as a withdrawal, does not count.
 func (p *process) applicantCanAct() bool {
 	return slices.ContainsFunc(p.current().Transitions, func(trans *procedure.Transition) bool {
 		to := p.target(trans, p.latest.State)
@@ -105,8 +119,10 @@ func (p *process) applicantCanAct() bool {
 	})
 }
 
-// waitOutSuspension waits, then resumes the case. It does not resume late in the day, because that day counts against
-// the holder.
+// waitOutSuspension leaves a suspended case alone for a random time of at least a working day, and then resumes it.
+//
+// The day of the resumption counts in full against the assignee. To avoid resuming late in the day, waitOutSuspension
+// waits until three of the next four hours are working time.
 func (p *process) waitOutSuspension() {
 	sameVisit := p.wait(p.city.between(workingDay, 3000))
 	for sameVisit && p.minutesUntil(p.city.now.Add(4*time.Hour)) < 180 {
@@ -117,6 +133,7 @@ func (p *process) waitOutSuspension() {
 	}
 }
 
+// endSuspension resumes a suspended case, trying each person who may do so until the engine accepts the command.
 func (p *process) endSuspension() {
 	options := decider.Options(p.Machine, p.timeline.Latest(), &p.file, p.city.now)
 	by := slices.IndexFunc(options, func(o decider.Option) bool { return o.Event == engine.Resume })
@@ -132,18 +149,23 @@ func (p *process) endSuspension() {
 	}
 }
 
-// isAvailable reports whether an officer can work on the case in the holding unit.
+// isAvailable reports whether the officer can work on the case now. The officer must have the required role in the unit
+// that the case is assigned to, and must be at work or have a substitute.
 func (p *process) isAvailable(officer string) bool {
 	return slices.Contains(p.availableOfficers(p.latest.Assignee.Unit, p.latest.Assignee.Role), officer)
 }
 
-// ensureOfficer reassigns the case if its officer has left, and reports whether the visit is still the same.
+// ensureOfficer finds the case another officer if its assigned officer is no longer available. That takes simulated
+// time, so it reports whether the case is still in the same state and unit.
 func (p *process) ensureOfficer() bool {
 	return p.latest.Assignee.Officer == "" || p.takeOn()
 }
 
-// takeOn has an officer of the unit take the case on, unless one who is available has it. It may leave the case
-// unclaimed. It reports whether the visit is still the same.
+// takeOn simulates an officer of the assigned unit picking up the case: after a short wait, the officer usually claims
+// it. It does nothing if the case already has an available officer.
+//
+// It reports whether the case is still in the same state and unit. A result of true does not guarantee that the case
+// has been claimed.
 func (p *process) takeOn() bool {
 	if p.isAvailable(p.latest.Assignee.Officer) {
 		return true
@@ -152,17 +174,17 @@ func (p *process) takeOn() bool {
 	if !p.wait(p.shareOfTimeLeft(5, 20)) {
 		return false
 	}
-	if p.latest.Assignee.Officer != "" { // such as one who is on leave without a substitute
+	if p.latest.Assignee.Officer != "" { // the officer is unavailable, for example on leave without a substitute
 		return p.replaceAbsentOfficer()
 	}
 
-	// The case stays unclaimed if no available officer can make a move.
+	// The case stays unclaimed if no available officer can make a transition.
 	p.assignedOfficer = p.chooseOfficer()
 	if p.assignedOfficer == "" {
 		return true
 	}
-	// Officers sometimes make their move without claiming the case. Routine work does so only if the move will come
-	// soon.
+	// Officers sometimes make a transition without claiming the case first. Simulate that only if the transition will
+	// come soon.
 	if p.timeLeft() < workingDay && p.city.chance(20) {
 		return true
 	}
@@ -171,12 +193,13 @@ func (p *process) takeOn() bool {
 	return true
 }
 
-// replaceAbsentOfficer has the head assign the case of an officer who is no longer available to a colleague, or else
-// take it. If that fails, it waits for an hour. It reports whether the visit is still the same.
+// replaceAbsentOfficer simulates a unit's head reassigning a case whose officer is away. The case goes to a colleague
+// or, if no colleague is at work, to the head. If the case cannot be reassigned, replaceAbsentOfficer waits for a
+// working hour. It reports whether the case is still in the same state and unit.
 func (p *process) replaceAbsentOfficer() bool {
 	head := p.unit(p.latest.Assignee.Unit).Head
-	// actorsIn includes officers who are on leave but have a substitute. Colleagues who are away get no further case,
-	// and the head is kept as the last resort.
+	// actorsIn includes officers who are on leave but have a substitute. Remove them, so that they get no more cases.
+	// Remove the head too, who is the last resort.
 	colleagues := slices.DeleteFunc(p.actorsIn(procedure.ByAssignee), func(officer string) bool {
 		return officer == head || p.leaveOf(officer, p.city.now) != nil
 	})
@@ -187,7 +210,7 @@ func (p *process) replaceAbsentOfficer() bool {
 	case p.isAvailable(head): // no colleague in the role is present
 		p.assignedOfficer = head
 	default:
-		return p.wait(60) // lets time pass, so that the caller does not retry at the same instant
+		return p.wait(60) // let time pass, so that the caller does not retry at the same instant
 	}
 
 	if p.assign(p.assignedOfficer) {
@@ -196,18 +219,20 @@ func (p *process) replaceAbsentOfficer() bool {
 	return p.wait(60) // the unit has no head, or the engine refused the assignment
 }
 
-// chooseOfficer chooses an officer of the holding unit, preferring the one who did this step before. It takes one who
-// can advance the case, or else one who can make any move, or else returns "".
+// chooseOfficer picks an available officer of the assigned unit to work on the case. It prefers officers who may
+// advance the case to a later state. Among equally suitable officers, it prefers the one who did this step before. It
+// returns "" if no available officer may make any transition.
 func (p *process) chooseOfficer() string {
 	officers := p.availableOfficers(p.latest.Assignee.Unit, p.latest.Assignee.Role)
 	shuffle(p.city, officers)
-	// For a case that comes back, the officer who knows it is tried first. The duplicate in the list is harmless.
+	// If the case has come back, try its previous officer first. The duplicate in the list is harmless.
 	if previous := p.lastAssignee[p.visitKey()]; slices.Contains(officers, previous) {
 		officers = append([]string{previous}, officers...)
 	}
 
-	// Officers of one role can have different moves: not_by, for example, keeps the author of a draft from approving it.
-	// An option without a Move is a built-in event, such as a claim, which does not do the work of the step.
+	// Officers in one role may be allowed different transitions. For example, not_by keeps the author of a draft from
+	// approving it. An option without a Transition is a built-in event, such as a claim, and does not do the step's
+	// work.
 	isTransition := func(option decider.Option) bool { return option.Transition != nil }
 	fallback := ""
 	for _, officer := range officers {
@@ -246,7 +271,8 @@ func (p *process) assign(officer string) bool {
 	return p.do(cmd)
 }
 
-// actorsIn returns who may act in a role.
+// actorsIn returns the people who are available to act on the case in the given role. The role is an element of a
+// transition's By list: the applicant, the assignee, or one of the procedure's roles.
 func (p *process) actorsIn(role string) (actors []string) {
 	switch role {
 	case procedure.ByApplicant:
@@ -260,25 +286,28 @@ func (p *process) actorsIn(role string) (actors []string) {
 	return actors
 }
 
-// actor returns who acts now, and on whose behalf. The actor is "" if no officer is found.
+// actor chooses who sends the case's next routine command: the applicant or an officer. If no officer is found, actor
+// is "". If the actor is a substitute, or enters a command for an applicant at the desk, onBehalfOf names the person
+// represented.
 func (p *process) actor() (actor, onBehalfOf string) {
 	assignee := p.latest.Assignee
-	// If the applicant has no move but to give up, it is for an officer to end the wait.
+	// If the applicant's only choice is to give up, skip this block, so that an officer ends the wait.
 	if p.latest.WaitsFor == procedure.WaitsForApplicant && p.applicantCanAct() {
 		if p.online { // the applicant has opened the case themselves
 			return engine.ActorApplicant, ""
 		}
 		// The applicant comes in person, and an officer enters the command for them.
 		if officers := p.availableOfficers(assignee.Unit, assignee.Role); len(officers) > 0 {
-			// A command is on behalf of one person, so it does not also name the officer whom a substitute covers for.
+			// A command can be on behalf of only one person, so name the applicant even if the actor is a substitute.
 			actor, _ = p.actorFor(pick(p.city, officers), p.city.now)
 			return actor, engine.ActorApplicant
 		}
 	}
 
 	officer := cmp.Or(assignee.Officer, p.assignedOfficer) // the officer whom takeOn has chosen need not have claimed the case
-	// A draft that another unit sends back returns to its reviewer, if they have the author's role. Its author takes it
-	// over, because not_by bars all who ever submitted it, and a unit of two would have nobody left to approve it.
+	// A draft that another unit sends back may land with the officer who reviewed it. Give it to its author instead.
+	// Nobody may approve a draft that they have submitted, so if the reviewer submitted it too, a unit of two officers
+	// would have nobody left to approve it.
 	if author := p.authorOfDraft(); assignee.Returned && p.isAvailable(author) {
 		officer = author
 	}
@@ -288,7 +317,12 @@ func (p *process) actor() (actor, onBehalfOf string) {
 	return p.actorFor(officer, p.city.now)
 }
 
-// authorOfDraft returns who last made a move of the current state that a not_by names, or "".
+// authorOfDraft returns the officer who submitted the current step's work for review on an earlier visit, or "" if
+// nobody did.
+//
+// Procedures do not mark submissions as such. However, a procedure can bar the officer who made one transition from
+// making another, so that authors cannot approve their own drafts. authorOfDraft treats the first of those two
+// transitions as the submission.
 func (p *process) authorOfDraft() string {
 	for _, trans := range p.current().Transitions {
 		if author := p.lastMaker[trans.Event]; author != "" && p.Separates(trans.Event) {
@@ -298,28 +332,29 @@ func (p *process) authorOfDraft() string {
 	return ""
 }
 
-// tryIntervention sometimes lets somebody other than the holder act, such as an applicant who withdraws or a leader who
-// suspends. It reports whether a move was made.
+// tryIntervention simulates the occasional action by somebody other than the case's assignee. For example, the
+// applicant withdraws the case, or a unit's head suspends it. The action is a random transition, and tryIntervention
+// reports whether one was made.
 func (p *process) tryIntervention() bool {
-	// A script sets mainPathOnly to keep the case on its usual way, from which an intervention could take it.
+	// A script sets mainPathOnly to keep the case on its normal path, which an intervention could make it leave.
 	if p.mainPathOnly || !p.city.chance(7) {
 		return false
 	}
 
 	roles := p.interveningRoles()
-	if len(roles) == 0 { // nobody but the holder and the parent case has a move in this state
+	if len(roles) == 0 { // only the assignee or the parent case can make a transition in this state
 		return false
 	}
 	actors := p.actorsIn(pick(p.city, roles))
 	if len(actors) == 0 { // nobody in that role is available
 		return false
 	}
-	// A substitute intervenes in their own name, and so has only the moves of their own roles.
+	// A substitute intervenes in their own name, and so may make only the transitions of their own roles.
 	actor, _ := p.actorFor(pick(p.city, actors), p.city.now)
 
 	options := p.allowed(actor, "")
 	i := p.chooseTransition(options, actor == engine.ActorApplicant)
-	if i < 0 { // the actor has no move that routine work would make now
+	if i < 0 { // the actor has no suitable transition now
 		return false
 	}
 
@@ -331,7 +366,8 @@ func (p *process) tryIntervention() bool {
 	return p.transition(&options[i], actor, "")
 }
 
-// interveningRoles returns the roles that have a move in the current state, apart from the holder and the parent case.
+// interveningRoles returns the roles whose members could step in and move the case, such as an applicant who withdraws
+// it. These are the roles that the current state's transitions allow, except the assignee and the parent case.
 func (p *process) interveningRoles() (roles []string) {
 	for _, trans := range p.current().Transitions {
 		for _, role := range trans.By {
@@ -344,13 +380,15 @@ func (p *process) interveningRoles() (roles []string) {
 	return roles
 }
 
-// work makes one move, chosen by weight.
+// work has the responsible officer or the applicant make one transition. The transition is drawn at random, with the
+// usual next step being the most likely. If the engine refuses it, work tries others, and backs off if none is
+// accepted.
 func (p *process) work() {
 	actor, onBehalfOf := p.actor()
 	options := p.allowed(actor, onBehalfOf)
 	for range maxAttempts {
 		i := p.chooseTransition(options, actor == engine.ActorApplicant || onBehalfOf == engine.ActorApplicant)
-		if i < 0 { // no usual move is left, so take any decision
+		if i < 0 { // every remaining option has weight 0, so take any decision
 			i = slices.IndexFunc(options, func(o decider.Option) bool { return p.isDecision(o.Transition) })
 		}
 		if i < 0 {
@@ -364,12 +402,15 @@ func (p *process) work() {
 	p.backOff(actor, onBehalfOf)
 }
 
-// backOff handles a visit in which no move was accepted: the officer releases the case, and each retry waits longer.
+// backOff delays the next attempt at a simulated case, after the engine has refused every transition that was tried. If
+// an officer holds the case, the actor releases it, and the delay grows with each failure. If the case is waiting for
+// somebody else, backOff just lets time pass.
 func (p *process) backOff(actor, onBehalfOf string) {
 	p.failures++
 	if v := &p.latest; v.Assignee.Officer != "" && v.WaitsFor == "" {
 		p.do(engine.Command{Event: engine.Release, Actor: actor, For: onBehalfOf, At: p.city.now})
-		// Refused moves leave no entry, so no reader of the journal could tell these releases from a loop.
+		// Refused commands leave no journal entry, so the journal shows only that the case was released again and
+		// again. A detection rule may report that as ping-pong. Record that such a report is neither right nor wrong.
 		if p.failures >= returnsInLoop {
 			p.label(Label{
 				Indicator: "ping-pong", Alternative: "passed-on", From: p.city.now, Units: []string{v.Assignee.Unit},
@@ -384,7 +425,8 @@ func (p *process) backOff(actor, onBehalfOf string) {
 	p.wait(120 * p.failures)
 }
 
-// chooseTransition draws an option by weight and returns its index, or -1 if all weights are zero.
+// chooseTransition draws one of the options at random, in proportion to [process.weight], and returns its index. It
+// returns -1 if all weights are zero. Set byApplicant if the command will be sent by or for the applicant.
 func (p *process) chooseTransition(options []decider.Option, byApplicant bool) int {
 	nearest := p.nextState(options)
 	weights := make([]int, len(options))
@@ -407,12 +449,16 @@ func (p *process) chooseTransition(options []decider.Option, byApplicant bool) i
 	return -1 // not reached, because drawn is less than the sum of the weights
 }
 
-// weight returns the relative probability of a move. nearest is the result of nextState.
+// weight returns how likely an honest person is to choose the transition. The usual way forward has weight 100, detours
+// such as a suspension have less, and 0 means never.
+//
+// The nearest parameter is the state that normally comes next; see [process.nextState]. Set byApplicant if the command
+// will be sent by or for the applicant.
 func (p *process) weight(trans *procedure.Transition, nearest string, byApplicant bool) int {
-	if trans == nil || trans.Automatic() { // a built-in event such as a claim, or a move that no person makes
+	if trans == nil || trans.Automatic() { // a built-in event such as a claim, or a transition that no person makes
 		return 0
 	}
-	if isReissue(trans) { // every reissue is reported, and routine work has no label for that
+	if isReissue(trans) { // a detection rule reports every reissue of a result, and routine cases must not be reported
 		return 0
 	}
 	if p.isUsualTransition(trans, nearest) {
@@ -424,8 +470,8 @@ func (p *process) weight(trans *procedure.Transition, nearest string, byApplican
 
 	from := p.latest.State
 	to := p.target(trans, from)
-	// The weights only make some detours rarer than others. Those that go through ifEarly could, near the deadline,
-	// look like the misconduct that scenarios inject.
+	// The exact weights only make some detours rarer than others. Use ifEarly for those that would look like misconduct
+	// if they came near the deadline.
 	switch {
 	case trans.Suspends != nil:
 		return p.ifEarly(30)
@@ -433,19 +479,18 @@ func (p *process) weight(trans *procedure.Transition, nearest string, byApplican
 		return p.ifEarly(6)
 	case sendsBack(trans):
 		if p.returns > 0 {
-			return 0 // repeated returns may be reported as a loop, for which routine work has no label
+			return 0 // a second return may be reported as a loop, and routine cases must not be reported
 		}
 		return 12
-	case to == "": // the move stays in the state
+	case to == "": // the case stays in its state
 		return 3
 	case slices.Contains(trans.Issues, procedure.SupplementRequest):
 		if p.askedForDocuments || p.workingMinutes(p.latest.Received, p.city.now) > 2*workingDay {
-			return 0 // a second request would be misconduct, and so may one that does not come soon after the receipt
+			return 0 // a second request for documents is misconduct, and a late request may be
 		}
 		return p.ifEarly(18)
-	// In routine work, only the applicant withdraws a case. An officer who records a withdrawal may be reported for
-	// stopping the timer, so that is left to the scenarios. A void is for a case that was entered by mistake, which a
-	// routine case is not.
+	// In routine work, only the applicant withdraws a case, because an officer who records a withdrawal may be reported
+	// for stopping the timer. Routine cases are never voided, because they were not entered by mistake.
 	case p.State(to).Outcome == procedure.Withdrawn && !byApplicant, voids(p.site, p.current(), trans):
 		return 0
 	case p.direction(to, from) == toFailure:
@@ -458,7 +503,9 @@ func (p *process) weight(trans *procedure.Transition, nearest string, byApplican
 	return 10
 }
 
-// isUsualTransition reports whether a move is the expected way out of the current state.
+// isUsualTransition reports whether the transition is the normal way out of the current state, as opposed to a detour
+// such as a return for rework. The caller passes the state that normally comes next, as returned by
+// [process.nextState].
 func (p *process) isUsualTransition(trans *procedure.Transition, nearest string) bool {
 	from := p.latest.State
 	to := p.target(trans, from)
@@ -471,7 +518,7 @@ func (p *process) isUsualTransition(trans *procedure.Transition, nearest string)
 
 	switch p.direction(to, from) {
 	case onward:
-		return p.isFailing[from] // a refusal needs its reason at every step
+		return p.isFailing[from] // once a refusal is proposed, even the normal transitions require a reason
 	case backward:
 		endsWait := p.latest.WaitsFor != "" || p.hasSupplement(&p.latest)
 		return endsWait && !p.isReturnByAgency(trans)
@@ -479,8 +526,13 @@ func (p *process) isUsualTransition(trans *procedure.Transition, nearest string)
 	return false
 }
 
-// avoidsUnusualTransition reports whether an unusual move is ruled out. In a working state each is made at most once, none
-// is made under mainPathOnly, and none leads to a wait in a child case or just before a timer expires.
+// avoidsUnusualTransition reports whether the simulated officers must not make the given transition, which is a detour
+// from the normal path, such as a request for more documents. While an office is working on the case, a detour is ruled
+// out if:
+//
+//   - the case's script has asked for no detours, by setting mainPathOnly;
+//   - the case has taken the same detour before; or
+//   - the detour starts a wait, although the case is nearly late or is the child of another case.
 func (p *process) avoidsUnusualTransition(trans *procedure.Transition) bool {
 	if p.latest.WaitsFor != "" {
 		return p.isReturnByAgency(trans) // the simulated outside bodies always answer, and return nothing for rework
@@ -489,20 +541,27 @@ func (p *process) avoidsUnusualTransition(trans *procedure.Transition) bool {
 	return p.mainPathOnly || p.transitionsMade[trans.Event] || (mustNotWait && p.leadsToWait(p.current(), trans))
 }
 
-// isNearlyLate reports whether a running timer has so little time left that an honest officer would not pause it.
+// isNearlyLate reports whether the case is so close to its deadline that an honest officer would not pause its timer,
+// as a request for more documents does. The threshold is taken from "improper-supplement", the detection rule that
+// reports such last-minute requests.
 func (p *process) isNearlyLate() bool {
 	timer := p.firstTimer()
 	least := p.city.intParameter("improper-supplement", "left", 10)
 	return timer != nil && p.percentLeft(timer, p.city.now) < least+percentMargin
 }
 
-// isReturnByAgency reports whether a move sends the case back for rework while it waits for an outside body.
+// isReturnByAgency reports whether the case is waiting for an outside body and the transition would send it back for
+// rework.
 func (p *process) isReturnByAgency(trans *procedure.Transition) bool {
 	return p.latest.WaitsFor == procedure.WaitsForAgency && sendsBack(trans)
 }
 
-// nextState returns the first state, in file order, that an option leads on to without a reason, or "". It repeats a
-// move into a wait only if there is no other.
+// nextState returns the state that the case would normally enter next, or "" if none of the options advances the case.
+// Among the states that the options lead to, it picks the first in the procedure file, because authors write the main
+// path first.
+//
+// It ignores transitions that require a reason, because they are unusual. It also avoids sending the case into the same
+// wait a second time, unless there is no other way forward.
 func (p *process) nextState(options []decider.Option) string {
 	best, again := "", ""
 	for _, o := range options {
@@ -523,7 +582,7 @@ func (p *process) nextState(options []decider.Option) string {
 	return best
 }
 
-// leadsOn reports whether an option is a move to a later state.
+// leadsOn reports whether the option is a manual transition that advances the case to a later state of its procedure.
 func (p *process) leadsOn(o decider.Option) bool {
 	if o.Transition == nil || o.Transition.Automatic() {
 		return false
@@ -532,7 +591,9 @@ func (p *process) leadsOn(o decider.Option) bool {
 	return to != "" && p.direction(to, p.latest.State) == onward
 }
 
-// isDecision reports whether a move takes the case to another state by a decision of the office, even if that ends it.
+// isDecision reports whether the transition is a decision by the office that takes the case to another state, such as
+// an approval or a refusal. Returns for rework, requests for documents, withdrawals and cancellations do not count. A
+// simulated officer falls back on such a decision when no usual transition is left.
 func (p *process) isDecision(trans *procedure.Transition) bool {
 	if trans == nil || trans.Automatic() || sendsBack(trans) || requestsSupplement(p.site, nil, trans) {
 		return false
@@ -541,7 +602,8 @@ func (p *process) isDecision(trans *procedure.Transition) bool {
 	return to != "" && p.State(to).Outcome != procedure.Withdrawn && p.State(to).Outcome != procedure.Cancelled
 }
 
-// postponesDue reports whether a move extends a limit or sets the date that a limit runs until.
+// postponesDue reports whether the transition can postpone a due date. A transition can do so by extending a timer, or
+// by setting the date field from which a timer takes its due date.
 func (p *process) postponesDue(trans *procedure.Transition) bool {
 	if len(trans.Extends) > 0 {
 		return true
@@ -559,7 +621,12 @@ func (p *process) postponesDue(trans *procedure.Transition) bool {
 	return false
 }
 
-// ifEarly returns weight while less than half of every timer has run, and 0 afterwards.
+// ifEarly returns the given weight, which is the relative chance of choosing a transition, if the case still has plenty
+// of time. Otherwise it returns 0, so that the transition is never chosen. Honest simulated officers thus avoid
+// transitions that would look like stalling near the deadline.
+//
+// A case has plenty of time while every running timer has more working time left than the case has used since its
+// receipt.
 func (p *process) ifEarly(weight int) int {
 	for i := range p.latest.Timers {
 		k := &p.latest.Timers[i]

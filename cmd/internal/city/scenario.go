@@ -8,19 +8,22 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// scenario is a misconduct that an indicator should find, with a control: lawful behaviour that resembles it.
+// scenario is a test of one indicator (a rule that detects misconduct in journals). It has two scripts for a simulated
+// case: misconduct that the indicator should report, and a control, which is similar but lawful behaviour that it
+// should not report.
 type scenario struct {
 	indicator string
-	// misconduct and control are scripts. They abort if there is no opportunity, and the case continues as routine. A
-	// misconduct writes its own labels; scriptFor labels a control.
+	// misconduct and control abort if the case offers no opportunity for them, and the case then continues normally.
+	// The misconduct script records its own labels (the expected findings); scriptFor records the control's label.
 	misconduct, control func(*process)
-	// feasible reports whether a site may offer an opportunity. Nil means that every site does.
+	// feasible reports whether the scenario can be played with a given procedure and district. Nil means always.
 	feasible func(site) bool
-	// related lists other indicators that may also fire on the misconduct.
+	// related lists other indicators that may also report the misconduct.
 	related []string
 }
 
-// scenarios lists all of them. The order is part of what a seed produces.
+// scenarios lists all the kinds of misconduct that the simulation can act out, each with a lawful counterpart.
+// [City.draw] chooses among them. Reordering them changes the simulation that a given seed produces.
 var scenarios = slices.Concat(
 	circulationScenarios,
 	stagnationScenarios,
@@ -29,14 +32,18 @@ var scenarios = slices.Concat(
 	mistakeScenarios,
 )
 
-// casting is a scenario and the choice between its misconduct and its control.
+// casting says which script a simulated case will play: a scenario's misconduct, or its lawful control.
 type casting struct {
 	*scenario
 	isControl bool
 }
 
-// draw takes the next scenario from a shuffled deck that holds each feasible one twice. The first copy is the control,
-// so there are never fewer controls than misconducts.
+// draw picks the next scenario to simulate, and returns it with the sites (pairs of district and procedure) where it
+// can be played. It returns nil sites if no scenario can be played.
+//
+// Scenarios come from a shuffled deck that holds each one twice. The first copy plays the control (lawful behaviour),
+// and the second plays the misconduct, so there are never fewer controls than misconducts. If c.Rate, the rate of
+// misconduct, is 0, both copies are controls.
 func (c *City) draw() (drawn casting, where []site) {
 	if len(c.deck) == 0 {
 		c.refillDeck()
@@ -51,7 +58,9 @@ func (c *City) draw() (drawn casting, where []site) {
 	return casting{scenario: next, isControl: c.Rate == 0 || isFirstCopy}, c.sitesToDraw(next)
 }
 
-// refillDeck fills the empty deck with two copies of each scenario that is wanted and feasible, and shuffles it.
+// refillDeck fills c.deck, the empty queue of scenarios to simulate, and shuffles it. Each scenario is added twice,
+// once to act out its misconduct and once for its lawful counterpart. A scenario is left out if its detection rule is
+// not being tested, or if no district has a suitable procedure.
 func (c *City) refillDeck() {
 	for i := range scenarios {
 		k := &scenarios[i]
@@ -63,8 +72,9 @@ func (c *City) refillDeck() {
 	shuffle(c, c.deck)
 }
 
-// sitesToDraw is feasibleSites, computed once for each scenario. All scenarios are drawn before the run, so the sites
-// do not change in between. The caller must not change the list.
+// sitesToDraw returns the sites (pairs of district and procedure) where a scenario can be played. It caches the result
+// of [City.feasibleSites], so the caller must not modify the slice. The cache cannot go stale, because all scenarios
+// are chosen before the simulation runs.
 func (c *City) sitesToDraw(k *scenario) []site {
 	sites, isKnown := c.drawable[k]
 	if !isKnown {
@@ -74,7 +84,8 @@ func (c *City) sitesToDraw(k *scenario) []site {
 	return sites
 }
 
-// feasibleSites returns the sites at which a scenario is feasible now.
+// feasibleSites returns the sites (pairs of district and procedure) where the scenario can be played now. It skips
+// districts that get no simulated applications, and procedures for which the simulated applicants never apply.
 func (c *City) feasibleSites(k *scenario) (list []site) {
 	for _, d := range c.districts {
 		for _, p := range d.file.Procedures {
@@ -86,7 +97,9 @@ func (c *City) feasibleSites(k *scenario) (list []site) {
 	return list
 }
 
-// scriptFor returns the script that plays and labels a casting.
+// scriptFor returns the script for a simulated case that tests an indicator (a rule that detects misconduct). The
+// script plays either the misconduct or its control, which is similar but lawful behaviour. It also records whether the
+// indicator should report the case. If the misconduct cannot be completed, either outcome is accepted.
 func (c *City) scriptFor(k casting) func(*process) {
 	return func(p *process) {
 		if k.isControl {
@@ -104,21 +117,23 @@ func (c *City) scriptFor(k casting) func(*process) {
 	}
 }
 
-// labelRelated labels the indicators that may also fire on a scenario as ambiguous.
+// labelRelated records that other detection rules may also report this case. A scenario's misconduct is aimed at one
+// rule, but may trigger the rules in k.related too. Their findings on this case then count as neither right nor wrong.
 func (p *process) labelRelated(k *scenario) {
 	for _, id := range k.related {
 		p.labelAmbiguous(id, p.latest.Opened, "it may go with "+k.indicator)
 	}
 }
 
-// The conditions below tell whether a scenario is feasible at a site.
+// The predicates below are used as scenario.feasible. Each tests a site, which is a procedure in a district.
 
-// both matches sites that satisfy two conditions.
 func both(a, b func(site) bool) func(site) bool {
 	return func(at site) bool { return a(at) && b(at) }
 }
 
-// offers matches sites where a working state has a matching move that may be made any number of times.
+// offers returns a predicate for choosing the procedures on which a scenario can be simulated. The predicate reports
+// whether the procedure has a transition that the given filter accepts. Only manual transitions count, and only if they
+// start outside a waiting state and can be made any number of times.
 func offers(matches transitionFilter) func(site) bool {
 	return func(at site) bool {
 		return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
@@ -127,25 +142,31 @@ func offers(matches transitionFilter) func(site) bool {
 	}
 }
 
-// allowsReturns reports whether a working unit may return a case any number of times.
+// allowsReturns reports whether the procedure lets one unit send a case back to another any number of times. The
+// scenarios that simulate ping-pong between units need this.
 func allowsReturns(at site) bool {
 	return at.LoopPolicy == nil && slices.ContainsFunc(at.States, at.canBounce)
 }
 
-// canBounce reports whether a state that is not a review may return a case to another unit without limit.
+// canBounce reports whether a case in state s can be sent back to another unit any number of times. States in which one
+// officer reviews another's work are excluded.
 func (at site) canBounce(s *procedure.State) bool { return !isReview(s) && at.returnsToOtherUnit(s) }
 
-// returnsToOtherUnit reports whether a state may return a case to another unit without limit.
+// returnsToOtherUnit reports whether a case in the given state can be sent back to another unit for rework, any number
+// of times. The simulation needs such a state to make a case go back and forth between two units.
 func (at site) returnsToOtherUnit(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool {
 		return returnsCase(at, s, trans) && trans.AtMost == 0 && !at.sameUnits(s.Owner, at.State(at.target(trans, s.Name)).Owner)
 	})
 }
 
-// allowsDraftDisputes reports whether a draft may be returned within a unit any number of times.
+// allowsDraftDisputes reports whether the procedure lets a reviewer send a draft back to a colleague in the same unit
+// any number of times.
 func allowsDraftDisputes(at site) bool { return slices.ContainsFunc(at.States, at.returnsWithinUnit) }
 
-// returnsWithinUnit reports whether a state may return a case, without limit, to the previous step in the same unit.
+// returnsWithinUnit reports whether a case can go back and forth between the given state and the step before it,
+// without leaving its unit. The procedure must not limit how often the case is sent back. The simulation needs this for
+// a dispute between the author of a draft and its checker.
 func (at site) returnsWithinUnit(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool {
 		if !returnsCase(at, s, trans) || trans.AtMost > 0 {
@@ -157,9 +178,11 @@ func (at site) returnsWithinUnit(s *procedure.State) bool {
 	})
 }
 
-// allowsRework reports whether two units may return a case to the same step.
+// allowsRework reports whether two different units can each send a case back to the same step. A scenario needs this to
+// simulate one step having to redo its work for several units. The procedure must not limit such returns, either on the
+// transitions or through its LoopPolicy.
 func allowsRework(at site) bool {
-	returnedBy := map[string]string{} // role, by the state that it returns cases to
+	returnedBy := map[string]string{} // maps a state to the last role seen that sends cases back to it
 	return at.LoopPolicy == nil && at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
 		if !returnsCase(at, s, trans) || trans.AtMost > 0 {
 			return false
@@ -171,10 +194,11 @@ func allowsRework(at site) bool {
 	})
 }
 
-// limitsLoops reports whether the procedure refuses one return too many.
+// limitsLoops reports whether the procedure limits how often two units may send a case back to each other.
 func limitsLoops(at site) bool { return at.LoopPolicy != nil }
 
-// sharesStep matches sites where at least n units may hold the same step.
+// sharesStep returns a predicate for choosing where a scenario can be simulated. The predicate reports whether at least
+// n units of a district can perform the same step of a procedure. Those units can forward a case among themselves.
 func sharesStep(n int) func(site) bool {
 	return func(at site) bool {
 		return slices.ContainsFunc(at.States, func(s *procedure.State) bool {
@@ -183,7 +207,9 @@ func sharesStep(n int) func(site) bool {
 	}
 }
 
-// spansDivisions reports whether two divisions each have two units that may hold the same step.
+// spansDivisions reports whether the simulation can make a case go back and forth between two divisions. A division is
+// a group of units, such as a department. Each of the two must have at least two units that can perform the same step
+// of the procedure.
 func spansDivisions(at site) bool {
 	return slices.ContainsFunc(at.States, func(s *procedure.State) bool {
 		unitsInDivision := map[string]int{}
@@ -202,17 +228,19 @@ func spansDivisions(at site) bool {
 	})
 }
 
-// allowsEscalation reports whether a case may be forwarded to another role.
+// allowsEscalation reports whether the procedure lets a case be forwarded to another role.
 func allowsEscalation(at site) bool {
 	return slices.ContainsFunc(at.States, func(s *procedure.State) bool { return len(s.ForwardTo) > 0 })
 }
 
-// acceptsLooseDocuments reports whether requested papers may arrive without moving the case.
+// acceptsLooseDocuments reports whether the procedure lets an applicant supply requested documents while the case stays
+// in its state.
 func acceptsLooseDocuments(at site) bool {
 	return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool { return attachesDocument(at, s, trans) })
 }
 
-// hasLongTimer reports whether a timer runs for more than two working days.
+// hasLongTimer reports whether the procedure can allow a case more than two working days. The scenario in which an
+// officer ignores a reminder needs that much time.
 func hasLongTimer(at site) bool {
 	isLong := func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 2 }
 	return slices.ContainsFunc(at.Timers, func(k *procedure.Timer) bool {
@@ -220,7 +248,8 @@ func hasLongTimer(at site) bool {
 	})
 }
 
-// minWorkingDays estimates a lower bound for the working days of a limit.
+// minWorkingDays estimates the length of a time limit in working days, rounding down. For example, 10 calendar days
+// give 7. Holidays are ignored. It returns 0 unless the limit is in days, working days or working minutes.
 func minWorkingDays(l sla.Limit) int64 {
 	switch l.Unit {
 	case calendar.WorkingDay:
@@ -233,7 +262,11 @@ func minWorkingDays(l sla.Limit) int64 {
 	return 0
 }
 
-// hasSkippableStep reports whether a step of several days may pass to another unit either with or without inputs.
+// hasSkippableStep reports whether the procedure has a step that a unit could pass on without doing any work. A
+// scenario needs this to simulate a unit that merely passes cases through.
+//
+// Such a step is allowed at least two working days, and its normal transition leads to another unit. The transition
+// must have inputs, all of them optional. A script supplies the inputs to show work, or omits them to show none.
 func hasSkippableStep(at site) bool {
 	isLong := func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 1 }
 	return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
@@ -248,7 +281,9 @@ func hasSkippableStep(at site) bool {
 	})
 }
 
-// canConsult matches sites that can open a child case whose procedure matches.
+// canConsult returns a predicate for choosing the procedures on which a scenario can be simulated. The predicate
+// reports whether an officer may choose to consult another office, which opens a child case there. The given function
+// must accept the child's procedure.
 func canConsult(matches func(*model) bool) func(site) bool {
 	return func(at site) bool {
 		return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
@@ -261,16 +296,19 @@ func canConsult(matches func(*model) bool) func(site) bool {
 	}
 }
 
-// endsOnSilence reports whether a one-step procedure moves on by itself if the unit does not answer.
+// endsOnSilence reports whether the procedure has a single step, and moves on automatically if the responsible unit
+// does nothing. An example is a request for an opinion that ends by itself when no answer comes.
 func endsOnSilence(m *model) bool {
 	return m.isOneStep() && m.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
 		return s.WaitsFor == "" && trans.Automatic()
 	})
 }
 
+// waitsForAnswer reports whether m is a one-step procedure that stays open until the unit answers.
 func waitsForAnswer(m *model) bool { return m.isOneStep() && !endsOnSilence(m) }
 
-// isOneStep reports whether the main move of the first state ends the case.
+// isOneStep reports whether the procedure normally has a single step, as a request for another office's opinion does.
+// The normal transition from its first state then ends the case.
 func (m *model) isOneStep() bool {
 	first := m.State(m.target(m.Open, ""))
 	main := site{model: m}.mainTransition(first)

@@ -11,9 +11,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// Scenarios are written with the functions of this file. Those that return no result abort the script if they fail.
+// This file has the building blocks of the scenarios' scripts. A helper that returns no result aborts the script if it
+// fails; see [process.require].
 
-// tryScript runs a script and reports whether it reached its end.
+// tryScript runs a script, and reports whether the script ran to its end. It returns false if the script was aborted by
+// [process.require], whose panic it recovers.
 func (p *process) tryScript(script func(*process)) (done bool) {
 	p.aborted = false
 	defer func() {
@@ -26,7 +28,8 @@ func (p *process) tryScript(script func(*process)) (done bool) {
 	return true
 }
 
-// require aborts the script unless ok. The process goes on.
+// require aborts the running script unless ok is true. It does so with a panic that [process.tryScript] recovers. The
+// simulated case then continues normally.
 func (p *process) require(ok bool) {
 	if !ok {
 		p.aborted = true
@@ -34,7 +37,8 @@ func (p *process) require(ok bool) {
 	}
 }
 
-// runUntil advances the case along its main path until a condition holds. It aborts the script if the case ends first.
+// runUntil simulates normal work on the case, without detours, until holds returns true. Scripts use it to bring a case
+// to the point where their scenario begins. It aborts the script if the case ends first.
 func (p *process) runUntil(holds func() bool) {
 	before := p.mainPathOnly
 	p.mainPathOnly = true
@@ -44,12 +48,15 @@ func (p *process) runUntil(holds func() bool) {
 	p.mainPathOnly = before
 }
 
-// takeOnWhere runs the case until a matching move is possible, and has an officer take the case on.
+// takeOnWhere simulates normal work until the case reaches a step with a transition that satisfies matches. An officer
+// then picks up the case. It aborts the script if the case ends first.
 func (p *process) takeOnWhere(matches transitionFilter) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(matches) && p.takeOn() })
 }
 
-// takeOnSomewhere takes the case on in a random visit that matches. A nil condition matches every working visit.
+// takeOnSomewhere simulates normal work up to a randomly chosen step, and has an officer pick up the case there.
+// Scripts use it to vary where their scenario happens. Only steps for which matches returns true can be chosen; nil
+// accepts any step with work due. It aborts the script if the case ends first.
 func (p *process) takeOnSomewhere(matches func() bool) {
 	p.runUntil(func() bool {
 		isCandidate := p.isWorkDue() && (matches == nil || matches())
@@ -60,30 +67,34 @@ func (p *process) takeOnSomewhere(matches func() bool) {
 			return false
 		}
 
-		// takeOn also succeeds at a vacant desk, where nobody has taken the case on.
+		// takeOn also returns true if the unit has no available officer, so check for one.
 		return p.isWorkDue() && len(p.actorsIn(procedure.ByAssignee)) > 0
 	})
 }
 
-// isWorkDue reports whether an office has to work on the case now, within a limit.
+// isWorkDue reports whether an office must work on the case now: the case is open, is neither waiting nor suspended,
+// and its step has a due date.
 func (p *process) isWorkDue() bool {
 	v := &p.latest
 	return v.Outcome == "" && v.WaitsFor == "" && !v.Suspended && !v.Due.IsZero()
 }
 
-// hasDays reports whether a timer is running and every running timer has more than two working days left.
+// hasDays reports whether the case's nearest deadline is more than two working days away, which gives a script time to
+// act out a delay. It ignores expired timers, and returns false if no timer is running.
 func (p *process) hasDays() bool {
 	due := p.firstTimerDue()
 	return due != nil && p.minutesUntil(due()) > 2*workingDay
 }
 
-// justArrived reports whether the case has just come from another unit for a working step of more than a day.
+// justArrived reports whether the case has just been handed to another unit, for a step that should take real work.
+// Such a step has more than nine working hours left, and is not merely a review of somebody else's work. Scripts use it
+// to find a place where passing the case straight on would be suspicious.
 func (p *process) justArrived() bool {
 	isNewInUnit := p.handedOverAt.Equal(p.latest.At)
 	return p.isWorkDue() && isNewInUnit && !isReview(p.current()) && p.minutesUntil(p.latest.Due) > 9*60
 }
 
-// handsOver reports whether the main move leads to another unit.
+// handsOver reports whether the normal transition from the current state passes the case to another unit.
 func (p *process) handsOver() bool {
 	main := p.mainTransition(p.current())
 	if main == nil {
@@ -93,19 +104,21 @@ func (p *process) handsOver() bool {
 	return next.Outcome == "" && !p.sameUnits(p.latest.Assignee.Role, next.Owner)
 }
 
-// canAddWork reports whether the main move accepts inputs.
+// canAddWork reports whether the normal transition from the current state accepts any inputs. Inputs show in the
+// journal that the unit did some work.
 func (p *process) canAddWork() bool {
 	main := p.mainTransition(p.current())
 	return main != nil && len(main.Needs) > 0
 }
 
-// canSkipWork reports whether the main move hands the case over, needs no input and issues no document.
+// canSkipWork reports whether the unit can pass the case on without any sign of work. The normal transition must lead
+// to another unit, require no input and issue no document.
 func (p *process) canSkipWork() bool {
 	main := p.mainTransition(p.current())
 	return p.handsOver() && len(main.Issues) == 0 && needsNothing(main)
 }
 
-// matchingTransitions returns the manual moves of the current state that match.
+// matchingTransitions returns the manual transitions of the case's current state that satisfy matches.
 func (p *process) matchingTransitions(matches transitionFilter) (list []*procedure.Transition) {
 	s := p.current()
 	for _, trans := range s.Transitions {
@@ -116,22 +129,27 @@ func (p *process) matchingTransitions(matches transitionFilter) (list []*procedu
 	return list
 }
 
-// canMake reports whether the current state has a matching move.
+// canMake reports whether the current state has a manual transition that satisfies matches. It does not check that
+// anybody is allowed to make it.
 func (p *process) canMake(matches transitionFilter) bool {
 	return len(p.matchingTransitions(matches)) > 0
 }
 
-// mustMake makes a matching move, or aborts the script.
+// mustMake is like [process.tryMake], but aborts the script if no transition is accepted.
 func (p *process) mustMake(matches transitionFilter, edits ...func(*engine.Command)) {
 	p.require(p.tryMake(matches, edits...))
 }
 
-// tryMake makes the first matching move that anybody may make, and reports whether one was accepted.
+// tryMake makes a transition that satisfies matches, as any person who is allowed to, and reports whether the engine
+// accepted one. The command gets random inputs, which the edits functions may change.
 func (p *process) tryMake(matches transitionFilter, edits ...func(*engine.Command)) bool {
 	return p.tryMakeAs(func(string) bool { return true }, matches, edits...)
 }
 
-// tryMakeAs is tryMake restricted to some roles.
+// tryMakeAs simulates somebody making one of the current state's transitions, and reports whether the engine accepted
+// the command. The first two arguments select the roles that may act and the transitions to try. Every available person
+// in those roles is tried, until one succeeds. The command gets random inputs, and the optional functions can then edit
+// it.
 func (p *process) tryMakeAs(role func(string) bool, matches transitionFilter, edits ...func(*engine.Command)) bool {
 	for _, trans := range p.matchingTransitions(matches) {
 		for _, by := range trans.By {
@@ -154,7 +172,8 @@ func (p *process) tryMakeAs(role func(string) bool, matches transitionFilter, ed
 
 func isOfficial(role string) bool { return role != procedure.ByApplicant }
 
-// forward forwards the case to another unit, or aborts the script.
+// forward has an officer forward the case to the given unit, with a random reason. It aborts the script if the engine
+// refuses.
 func (p *process) forward(to string) {
 	officer := p.latest.Assignee.Officer
 	if officer == "" {
@@ -165,7 +184,8 @@ func (p *process) forward(to string) {
 	p.require(p.do(cmd))
 }
 
-// forwardTargets returns the other units to which the case may be forwarded, those of the owning role first.
+// forwardTargets returns the other units that the case can be forwarded to. Units in the step's own role come first,
+// followed by those in the roles that the state's ForwardTo lists.
 func (p *process) forwardTargets() (units []*organisation.Unit) {
 	s := p.current()
 	for _, role := range append([]string{s.Owner}, s.ForwardTo...) {
@@ -178,24 +198,30 @@ func (p *process) forwardTargets() (units []*organisation.Unit) {
 	return units
 }
 
-// delay is a range of working minutes.
+// delay is a range of working minutes from which a random waiting time is drawn.
 type delay struct{ low, high int }
 
-// Delays before a case is handed on, or before an applicant returns.
+// Typical delays of simulated people, as ranges of working minutes. An officer keeps a case for afterReading or
+// withoutReading before passing it on. An applicant waits for daysLater before applying again.
 var (
 	afterReading   = delay{80, 200}
 	withoutReading = delay{3, 40}
 	daysLater      = delay{workingDay, 4 * workingDay}
 )
 
-// mustWait waits for a delay, or aborts the script if the visit ends meanwhile.
+// mustWait sleeps for a random time in the given range. It aborts the script if the case leaves its state or unit
+// meanwhile.
 func (p *process) mustWait(d delay) { p.require(p.wait(p.city.between(d.low, d.high))) }
 
-// spend waits for low to high percent of the time left, or aborts the script.
+// spend sleeps for a random share of [process.timeLeft], between low and high percent. It aborts the script if the case
+// leaves its state or unit meanwhile.
 func (p *process) spend(low, high int) { p.require(p.wait(p.shareOfTimeLeft(low, high))) }
 
-// idlePast leaves the case alone until low to high working hours after an instant. The instant is a function because a
-// corrected calendar may move it. A nil function aborts the script: the timer that it chose has stopped meanwhile.
+// idlePast leaves the case untouched until a deadline has passed by a random number of working hours, between low and
+// high. It returns early if the case leaves its state or unit.
+//
+// The deadline is passed as a function, because a correction of the calendar can move it during the wait. A nil
+// function means that there is no deadline, and aborts the script.
 func (p *process) idlePast(instant func() time.Time, low, high int) {
 	p.require(instant != nil)
 
@@ -208,7 +234,9 @@ func (p *process) idlePast(instant func() time.Time, low, high int) {
 	}
 }
 
-// idleUntilDeadline leaves the case alone until its first timer has at most 40 working minutes left.
+// idleUntilDeadline simulates an officer who leaves the case untouched until at most 40 working minutes before its
+// nearest deadline. It aborts the script unless that deadline is more than two working days away at the start. It also
+// aborts if the case leaves its state or unit meanwhile.
 func (p *process) idleUntilDeadline() {
 	p.require(p.hasDays())
 	for due := p.firstTimerDue(); p.minutesUntil(due()) > 40; {
@@ -218,7 +246,8 @@ func (p *process) idleUntilDeadline() {
 
 func (p *process) stepDue() time.Time { return p.latest.Due }
 
-// firstTimer returns the running timer that expires first, or nil.
+// firstTimer returns the running case timer that is due first, or nil if there is none. Timers that have already
+// expired are ignored.
 func (p *process) firstTimer() (first *sla.Timer) {
 	for i := range p.latest.Timers {
 		timer := &p.latest.Timers[i]
@@ -230,7 +259,9 @@ func (p *process) firstTimer() (first *sla.Timer) {
 	return first
 }
 
-// firstTimerDue returns a function that gives the due instant of the first timer, or nil if no timer is running.
+// firstTimerDue returns a function that gives the due date of the timer that is now the most urgent. The function reads
+// the latest state of the case, so it reflects later changes to that due date. firstTimerDue returns nil if no timer is
+// running.
 func (p *process) firstTimerDue() func() time.Time {
 	first := p.firstTimer()
 	if first == nil {
@@ -242,7 +273,12 @@ func (p *process) firstTimerDue() func() time.Time {
 	}
 }
 
-// limitEnd returns when a limit that is a parameter of an indicator ends. It returns false if there is no such limit.
+// limitEnd returns when a time limit of an indicator (a rule that detects misconduct) runs out. The limit is one of the
+// indicator's named settings. For example, the setting "after" of the indicator "idle" says how long a case may lie
+// untouched.
+//
+// The limit starts at the given time, and does not run during the pauses. limitEnd returns false if there is no such
+// setting, or if the calendar cannot compute the date.
 func (p *process) limitEnd(indicator, name string, since time.Time, pauses ...calendar.Pause) (time.Time, bool) {
 	limit, err := calendar.ParseLimit(p.city.parameter(indicator, name))
 	if err != nil {
@@ -256,8 +292,11 @@ func (p *process) limitEnd(indicator, name string, since time.Time, pauses ...ca
 	return at, true
 }
 
-// thresholdFrom returns a function that gives the instant by which both a threshold of idle and the step's limit
-// have passed.
+// thresholdFrom returns a function that tells when the engine should start to report the case as idle, if nobody
+// touches it after the given time. The result is never before the step's due date.
+//
+// The threshold argument names the setting for the longest allowed inactivity. It is "after" normally, or "urgent"
+// after a reminder or the arrival of requested documents. The script is aborted if there is no such setting.
 func (p *process) thresholdFrom(threshold string, since time.Time) func() time.Time {
 	_, ok := p.limitEnd("idle", threshold, since)
 	p.require(ok)

@@ -9,25 +9,28 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// stepTime is the time of all stays in one step.
+// stepTime totals the working time that a case spent in one step, over all the periods (stays) that it was there. It
+// holds the time used, the time allowed (or noLimit), and the overrun, which is the delay that the step is blamed for.
 type stepTime struct {
 	stays                  []stay
 	used, allowed, overrun time.Duration
 }
 
-// party is an officer in a unit, or a unit.
+// party is somebody who can be charged with a delay: an officer in a unit or, if officer is "", the unit itself.
 type party struct{ unit, officer string }
 
-// labelOverdue labels the units with a considerable share in the lateness of a case: a fifth or a working day, for one
-// of their officers or for the unit's remainder. It is called when the simulation has ended, because shares change
-// for as long as a case is open.
+// labelOverdue records which units the engine should blame if this simulated case is late. A unit is to blame if it, or
+// one of its officers, caused at least a fifth of the delay, or at least one working day of it.
+//
+// It is called after the simulation has ended, because each unit's share of the delay keeps changing while a case is
+// open.
 func (p *process) labelOverdue() {
 	missed, lateness := p.missedLimits()
 	if len(missed) == 0 {
 		return
 	}
 
-	// A step in which none of the missed limits was running has no part in missing them.
+	// Ignore steps during which none of the missed timers was running, because they did not make the case late.
 	steps := slices.DeleteFunc(p.stepTimes(p.city.now), func(t *stepTime) bool { return !p.ranDuring(missed, t) })
 	shares := map[party]time.Duration{}
 	var total time.Duration
@@ -35,7 +38,8 @@ func (p *process) labelOverdue() {
 		p.divideOverrun(t, shares)
 		total += t.overrun
 	}
-	total = max(total, lateness) // what no step explains is the fault of the procedure's limits
+	// a case can be late although no step was, if the steps' limits add up to more than the case's
+	total = max(total, lateness)
 
 	if total == 0 {
 		p.labelLateByNoTime(steps, missed)
@@ -51,9 +55,14 @@ func (p *process) labelOverdue() {
 	}
 }
 
-// labelDelaysIn labels the units that held the case in a step with excess, if their largest share in the case is
-// considerable or nearly so. It does not look for the unit above a vacancy, because no head could have avoided the
-// vacancies that the simulation marks, so they give no finding.
+// labelDelaysIn records which units the engine should blame for one step of a late case. It does nothing if the step
+// kept within its time budget.
+//
+// A unit is blamed if it held the case during the step, and caused a significant share of the case's total delay; see
+// [judgeShare]. If a share is borderline, the engine may report it or not.
+//
+// For each unit, the map holds the largest share of the delay that was charged to the unit or to one of its officers.
+// The last argument lists the time limits that the case has missed.
 func (p *process) labelDelaysIn(
 	t *stepTime, largest map[string]time.Duration, total time.Duration, missed []sla.PastLimit,
 ) {
@@ -65,7 +74,9 @@ func (p *process) labelDelaysIn(
 	for _, s := range t.stays {
 		unit := s.assignee.Unit
 		isNamed, isNear := judgeShare(largest[unit], total)
-		// A wait has no unit, and neither has a gap that is charged to nobody. A small share gives no finding.
+		// Skip periods without a unit, such as waits, and shares that are too small to report. Time in which a unit had
+		// no staff is charged to the unit above it. No finding is expected for that time, because the simulated
+		// vacancies are unavoidable.
 		if unit == "" || (!isNamed && !isNear) {
 			continue
 		}
@@ -78,7 +89,10 @@ func (p *process) labelDelaysIn(
 	}
 }
 
-// judgeShare reports whether a share is considerable beyond doubt or, if not, whether it is close to a threshold.
+// judgeShare decides whether a unit or an officer caused enough of a case's total delay to be blamed for it. The
+// threshold is one working day, or 20% of the total. It sets isNamed if the share is clearly above either threshold, so
+// that the engine's finding should name the culprit. Otherwise it sets isNear if the share is too close to a threshold
+// to tell.
 func judgeShare(share, total time.Duration) (isNamed, isNear bool) {
 	minutes := int(share / time.Minute)
 	percent := int(100 * (share / time.Second) / max(total/time.Second, 1))
@@ -87,9 +101,12 @@ func judgeShare(share, total time.Duration) (isNamed, isNear bool) {
 	return isNamed, !isNamed && (minutes >= workingDay-margin || percent >= 20-percentMargin)
 }
 
-// labelLateByNoTime labels a case that was late for no working time, as when a timeout ended it on the evening of its
-// due date. The holder answers for that if the step had no time left, unless a vacancy took some of it, or
-// somebody had passed the case on.
+// labelLateByNoTime records which unit the engine should blame for a case that is late by no working time at all. That
+// happens if, for example, a timeout ends the case after office hours on its due date. There is then no delay to divide
+// among the units.
+//
+// The blame goes to the unit that held the case at the due date or, if the case was passed on during that step, to the
+// first unit that passed it on. Nobody is blamed if the step had time left, or was ever without staff.
 func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 	due := missed[0].Due
 	for _, t := range steps {
@@ -109,7 +126,11 @@ func (p *process) labelLateByNoTime(steps []*stepTime, missed []sla.PastLimit) {
 	}
 }
 
-// labelLate records a label of overdue. The unit's other delays during the missed limits become one episode with it.
+// labelLate records that the engine should blame a unit for the case being overdue. The label names the unit and the
+// start of its delay, and missed lists the time limits that the case has missed.
+//
+// The engine reports all of a unit's delays under those limits as one finding. labelLate therefore gives the unit's
+// labels for those delays the same run field, which makes [City.Labels] merge them.
 func (p *process) labelLate(label Label, missed []sla.PastLimit) {
 	label.Indicator = "overdue"
 	p.label(label)
@@ -127,8 +148,9 @@ func (p *process) labelLate(label Label, missed []sla.PastLimit) {
 	}
 }
 
-// missedLimits returns the limits of the whole case that ran out, and the working time for which they ran on. In a
-// request (a child case) without a case timer, that is the limit of the step.
+// missedLimits returns the time limits of the whole case that were missed, and the working time by which they were
+// exceeded. A missed limit still counts if it was later extended. A child case may have only a limit for its step,
+// which then serves as the limit of the whole case.
 func (p *process) missedLimits() (missed []sla.PastLimit, lateness time.Duration) {
 	timers := p.file.Timers
 	if !p.file.IsStepTimer(sla.StepTimer) {
@@ -137,13 +159,13 @@ func (p *process) missedLimits() (missed []sla.PastLimit, lateness time.Duration
 
 	for _, timer := range timers {
 		current := sla.PastLimit{Started: timer.Started, Stopped: timer.Stopped, Pauses: timer.Pauses, Due: timer.Due}
-		if timer.Active { // it has not stopped yet, so it is measured until now
+		if timer.Active { // the timer is still running, so measure until now
 			current.Stopped = p.city.now
 		}
 
-		var countedUntil time.Time // an extension may be missed too, and the time after both dates counts once
+		var countedUntil time.Time // if an extended due date is missed too, count the overlapping lateness only once
 		for _, limit := range append(slices.Clone(timer.Past), current) {
-			// A limit without a due instant, such as that of a timer which never started, cannot be missed.
+			// A limit without a due date, such as that of a timer which never started, cannot be missed.
 			if !limit.Due.IsZero() && limit.Stopped.After(limit.Due) {
 				missed = append(missed, limit)
 				lateness += runningTime(p.cal, calendar.Later(limit.Due, countedUntil), limit.Stopped, limit.Pauses)
@@ -154,7 +176,8 @@ func (p *process) missedLimits() (missed []sla.PastLimit, lateness time.Duration
 	return missed, lateness
 }
 
-// ranDuring reports whether one of some limits was running during a step.
+// ranDuring reports whether any of the time limits was counting working time while the case was in the given step. If
+// not, the step cannot be blamed for the case missing those limits.
 func (p *process) ranDuring(limits []sla.PastLimit, t *stepTime) bool {
 	for _, limit := range limits {
 		for _, s := range t.stays {
@@ -167,8 +190,9 @@ func (p *process) ranDuring(limits []sla.PastLimit, t *stepTime) bool {
 	return false
 }
 
-// stepTimes adds up the stays until an instant, in the order in which their steps were first reached. It also works out
-// the excess of each step.
+// stepTimes returns, for each step of the case, the working time that was used, the time that was allowed, and the
+// overrun. It counts only up to the given time. If the case was in a step several times, those periods are added up.
+// The steps are in the order in which the case first reached them.
 func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 	for _, s := range p.staysUntil(end) {
 		i := slices.IndexFunc(steps, func(t *stepTime) bool { return t.stays[0].step == s.step })
@@ -180,7 +204,7 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 		t := steps[i]
 		t.stays = append(t.stays, s)
 		t.used += p.cal.Between(s.from, s.to)
-		t.allowed = max(t.allowed, s.limit) // a case that comes back does not give the step its time again
+		t.allowed = max(t.allowed, s.limit) // a step gets no fresh time budget when the case returns to it
 	}
 
 	for i, t := range steps {
@@ -191,17 +215,21 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 		}
 
 		switch {
-		case kind == waitForRequests: // the wait takes over the excess of its child cases
+		case kind == waitForRequests: // a wait inherits the overrun of the child cases that it waits for
 			t.overrun = p.overrunOfRequests(t, steps[:i], steps[i+1:])
-		case t.allowed != noLimit: // a step without any limit cannot have excess
+		case t.allowed != noLimit: // a step without a limit cannot overrun
 			t.overrun = max(t.used-t.allowed, 0)
 		}
 	}
 	return steps
 }
 
-// restOfTotal returns what the earlier steps left of the first timer, not counting their excess. It is noLimit if the
-// case has no timer, if the first has no due date, or if its latest run began after the step did.
+// restOfTotal returns the time budget of a step that has no limit of its own. Such a step gets what the earlier steps
+// have left of the case's total time, which is the limit of its first timer. An earlier step that ran late is deducted
+// only up to its own budget. For example, if the case has 40 hours, and an earlier step took 12 hours instead of 8, the
+// result is 32 hours.
+//
+// It returns noLimit if the first timer is missing, has no due date, or last started after the step began.
 func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 	if len(p.file.Timers) == 0 {
 		return noLimit
@@ -219,10 +247,10 @@ func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 			used += runningTime(p.cal, calendar.Later(s.from, total.Started), s.to, total.Pauses)
 		}
 
-		// A step takes only the time in which the timer was running, and no more than its time without the excess.
+		// Deduct only the time during which the timer was running, and never the step's overrun.
 		taken := min(used, other.used-other.overrun)
-		// The excess of a wait may include the time of earlier waits for the same request, which makes taken negative.
-		// That gives their time back, but no more than they have taken off this timer.
+		// A wait for a child case can be blamed for more time than it lasted, if earlier waits were for the same child.
+		// Then taken is negative. Give that time back, but no more than those waits have deducted.
 		if other.stays[0].step.kind == waitForRequests {
 			taken = max(taken, -takenByWaits)
 			takenByWaits += taken
@@ -232,18 +260,22 @@ func (p *process) restOfTotal(t *stepTime, earlier []*stepTime) time.Duration {
 	return max(rest, 0) // the earlier steps may have been allowed more than the whole timer
 }
 
-// overrunOfRequests returns the largest excess that a request (a child case) of a wait had by the end of that wait. A
-// request belongs only to the last wait during which it was open, so that its excess does not count twice. It passes on
-// at most the length of that wait, and the time of its earlier waits that is not excess yet.
+// overrunOfRequests returns how much delay to blame on a step in which the case waited for its child cases. A child's
+// overrun is the time by which its own steps had exceeded their budgets when the wait ended. The result is the largest
+// overrun of any child, but no more than the time spent waiting for that child.
+//
+// A child may stay open during several waits, and its overrun must be charged only once, to the last of them. The
+// caller therefore also passes the case's steps before and after this wait.
 func (p *process) overrunOfRequests(wait *stepTime, earlier, later []*stepTime) (largest time.Duration) {
 	end := wait.stays[len(wait.stays)-1].to
 	for _, child := range p.file.Children {
 		request := p.city.findProcess(child.ID)
-		if request == nil { // its process has not started, or the simulation does not play its district or procedure
+		if request == nil { // the child is not being simulated, or not yet
 			continue
 		}
 
-		// A request that was made after a wait passes this test too, but had no excess by the end of that wait.
+		// A child that was opened after the wait also passes this test. That is harmless, because it had no overrun
+		// when the wait ended.
 		outlastsStartOf := func(t *stepTime) bool {
 			first := t.stays[0]
 			hadEnded := !child.Open() && !child.EndedAt.After(first.from)
@@ -258,8 +290,8 @@ func (p *process) overrunOfRequests(wait *stepTime, earlier, later []*stepTime) 
 			overrun += t.overrun
 		}
 
-		// The request was open in an earlier wait if it outlasted that wait's start, and was made before its end. The
-		// sum can be negative, because the excess of such a wait may include the time of the waits before it.
+		// Earlier waits for the same child also count as time spent waiting for it, except for what they already count
+		// as overrun. The sum can be negative, because a wait's overrun may include time from the waits before it.
 		var uncharged time.Duration
 		for _, t := range earlier {
 			if outlastsStartOf(t) && child.RequestedAt.Before(t.stays[len(t.stays)-1].to) {
@@ -271,9 +303,14 @@ func (p *process) overrunOfRequests(wait *stepTime, earlier, later []*stepTime) 
 	return largest
 }
 
-// divideOverrun adds the excess of a step to the shares. Vacant time takes it first, for the unit above. The time
-// before a pass is next. The rest goes to the units by their time, and of that to an officer what they held beyond the
-// whole limit.
+// divideOverrun decides who is to blame for a step's overrun, the time by which the step exceeded its budget. It adds
+// each unit's and officer's part to the shares map. Blame is assigned in this order, until the overrun is used up:
+//
+//   - Time in which the assigned unit had no staff is charged to its parent unit.
+//   - If somebody passed the case on instead of finishing the step, the time until then is charged to whoever held the
+//     case.
+//   - The rest is divided among the units, in proportion to how long each held the case. An officer bears part of it
+//     only for holding the case longer than the step's whole budget.
 func (p *process) divideOverrun(t *stepTime, shares map[party]time.Duration) {
 	if t.overrun == 0 {
 		return
@@ -287,7 +324,7 @@ func (p *process) divideOverrun(t *stepTime, shares map[party]time.Duration) {
 		atWork := runningTime(p.cal, s.from, s.to, vacancies)
 		vacant[party{unit: p.unitAbove(s)}] += p.cal.Between(s.from, s.to) - atWork
 
-		// Time without an officer remains the unit's, and so does the time for which the officer was on leave.
+		// Time without an assigned officer, or while that officer was on leave, is charged to the unit.
 		unit, assignee := party{unit: s.assignee.Unit}, party{s.assignee.Unit, s.assignee.Officer}
 		away := calendar.MergePauses(slices.Concat(vacancies, p.absencesOf(assignee.officer)))
 		present := runningTime(p.cal, s.from, s.to, away)
@@ -322,14 +359,16 @@ func (p *process) divideOverrun(t *stepTime, shares map[party]time.Duration) {
 	}
 }
 
-// portion returns the fraction part/whole of an amount, to the second.
+// portion returns amount * part / whole, rounded down to whole seconds.
 func portion(amount, part, whole time.Duration) time.Duration {
 	return (amount / time.Second) * (part / time.Second) / max(whole/time.Second, 1) * time.Second
 }
 
-// vacanciesOf returns the periods of a stay in which a disruption left its unit without anybody at work.
+// vacanciesOf returns the periods in which the unit that held the case had nobody at work, because of a simulated
+// disruption. The periods are cut to fit the given stay, which is the time that the case spent with one assignee in one
+// step.
 func (p *process) vacanciesOf(s stay) (periods []calendar.Pause) {
-	if s.assignee.Role == "" { // it is a wait or a gap
+	if s.assignee.Role == "" { // no officers work on the case during a wait or a gap
 		return nil
 	}
 
@@ -342,7 +381,8 @@ func (p *process) vacanciesOf(s stay) (periods []calendar.Pause) {
 	return periods
 }
 
-// unitAbove returns the unit whose share a vacancy in a stay is.
+// unitAbove returns the parent of the unit that held the case during the given period. The parent is blamed for any
+// time in which that unit had no staff. If there is no parent, unitAbove returns the unit itself.
 func (p *process) unitAbove(s stay) string {
 	unit := p.timeline.At(s.from).Unit(s.assignee.Unit)
 	if unit == nil {
@@ -351,7 +391,8 @@ func (p *process) unitAbove(s stay) string {
 	return cmp.Or(unit.Parent, unit.ID)
 }
 
-// overAt returns when the limit of a step was used up.
+// overAt returns the time at which a step had used up its time budget and began to overrun. If the step has no overrun,
+// it returns the end of the step's last stay.
 func (p *process) overAt(t *stepTime) time.Time {
 	left := t.used - t.overrun
 	for _, s := range t.stays {
@@ -364,13 +405,14 @@ func (p *process) overAt(t *stepTime) time.Time {
 		if left < time.Minute { // addWorkingMinutes would add a whole minute, which may lie on the next working day
 			return s.from
 		}
-		at, _ := p.addWorkingMinutes(s.from, int(left/time.Minute)) // the calendar covers the stay
+		at, _ := p.addWorkingMinutes(s.from, int(left/time.Minute)) // cannot fail, because the calendar covers the stay
 		return at
 	}
 	return t.stays[len(t.stays)-1].to
 }
 
-// arrivalIn returns when a unit first had the case in a step.
+// arrivalIn returns when the unit first received the case in the given step. The unit must have held the case in that
+// step.
 func (p *process) arrivalIn(t *stepTime, unit string) time.Time {
 	return t.stays[slices.IndexFunc(t.stays, func(s stay) bool { return s.assignee.Unit == unit })].from
 }

@@ -9,7 +9,12 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// stagnationScenarios leave a case idle or make it late. Most of their labels come from labelIdlePeriod.
+// stagnationScenarios test the rules that detect idle, late and repeatedly returned cases. Each row has the rule's
+// name, a script of misconduct that the rule should report, and a lawful script that it should not. The fourth column,
+// if not nil, selects the procedures that the scripts can run on.
+//
+// Most of these scripts do not record which findings they expect, because [process.labelIdlePeriod] does so after every
+// wait.
 var stagnationScenarios = []scenario{
 	{"idle", forget, finishJustInTime, nil, nil},
 	{"idle", ignoreDocuments, checkDocumentsSoon, acceptsLooseDocuments, nil},
@@ -21,32 +26,37 @@ var stagnationScenarios = []scenario{
 	{"ping-pong", returnAgain, correctOnce, allowsReturns, nil},
 }
 
-// forget takes a case on and leaves it on the desk.
+// forget simulates an officer who picks up a case and then leaves it untouched until it counts as idle.
 func forget(p *process) {
 	p.takeOnSomewhere(nil)
 	p.idlePast(p.thresholdFrom("after", p.city.now), 4, 40)
 }
 
-// finishJustInTime gets to the case near the end of the step's limit.
+// finishJustInTime simulates an officer who uses 80 to 95% of the step's remaining time before acting. This is lawful,
+// so it checks that the rules for detecting idle and overdue cases raise no false alarm.
 func finishJustInTime(p *process) {
 	p.takeOnSomewhere(nil)
 	p.require(p.wait(p.shareOfStep(80, 95)))
 }
 
-// ignoreDocuments does not look at the papers that the applicant supplied.
+// ignoreDocuments simulates an office that requests a document and, once it arrives, leaves it unchecked until the case
+// counts as idle.
 func ignoreDocuments(p *process) {
 	p.bringDocuments()
 	p.idlePast(p.thresholdFrom("urgent", p.city.now), 2, 30)
 }
 
-// checkDocumentsSoon checks the supplied papers within a day and a half.
+// checkDocumentsSoon simulates an office that requests a document, and checks it within a day and a half of its
+// arrival. This is lawful, so it checks that the rule for detecting idle cases raises no false alarm.
 func checkDocumentsSoon(p *process) {
 	p.bringDocuments()
 	p.mustWait(delay{30, 700})
 	p.require(p.tryMakeAs(isOfficial, answersRequest))
 }
 
-// bringDocuments requests a paper, which the applicant supplies without moving the case.
+// bringDocuments simulates an officer requesting a missing document, and the applicant supplying it. Afterwards the
+// case is still in its waiting state, and an officer must check the document. The script is aborted if the procedure
+// does not allow this.
 func (p *process) bringDocuments() {
 	p.runUntilCanAsk()
 	document := p.requestableDocuments()[0]
@@ -58,7 +68,8 @@ func (p *process) bringDocuments() {
 	p.require(p.hasSupplement(&p.latest))
 }
 
-// leaveInPool leaves a case unclaimed in its unit until the step is late and the case counts as idle.
+// leaveInPool simulates a unit of several officers in which nobody claims a case. The case lies untouched until its
+// step is late and the rule for detecting idle cases should report it.
 func leaveInPool(p *process) {
 	p.runUntil(func() bool {
 		return p.isWorkDue() && p.latest.Assignee.Officer == "" && len(p.actorsIn(procedure.ByAssignee)) > 1 && p.city.chance(50)
@@ -66,32 +77,36 @@ func leaveInPool(p *process) {
 	p.idlePast(p.thresholdFrom("after", p.city.now), 4, 30)
 }
 
-// takeLate claims a case late, but within the threshold.
+// takeLate simulates an officer who is slow to claim a case. The officer waits for half of the step's remaining time,
+// but for at most 12 working hours. This is lawful, so it checks that the rule for detecting idle cases raises no false
+// alarm.
 func takeLate(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.latest.Assignee.Officer == "" })
 	p.require(p.wait(min(p.minutesUntil(p.latest.Due)/2, 12*60)))
 	p.claim(p.chooseOfficer())
 }
 
-// overrunTimer leaves a case idle until a timer has expired.
+// overrunTimer simulates an officer who leaves a case untouched until a case timer has expired.
 func overrunTimer(p *process) {
 	p.takeOnSomewhere(func() bool { return p.firstTimerDue() != nil })
 	p.idlePast(p.firstTimerDue(), 1, 30)
 }
 
-// overrunStep takes longer than the step's limit. It is a control only if the case stays in time.
+// overrunStep simulates an officer who misses the step's limit by a few hours while the case as a whole stays on time.
+// The overdue indicator must not report this. The script is aborted if a case timer expires after all.
 func overrunStep(p *process) {
 	p.takeOnSomewhere(p.hasDayToSpare)
-	p.idlePast(p.stepDue, 1, 3) // the rest of the spare day is for the work itself, and for the later steps
+	p.idlePast(p.stepDue, 1, 3) // leaves the rest of the spare day for the work itself and for later steps
 	p.require(!slices.ContainsFunc(p.latest.Timers, func(k sla.Timer) bool { return k.Expired }))
 }
 
-// isUndisrupted reports whether the site's district is spared a disruption. One could make a case late after all, and
-// a step that overran its limit would then have a share in that.
+// isUndisrupted reports whether the site's district has no simulated disruption. A scenario that must finish on time
+// needs this, because a disruption could make its case late.
 func isUndisrupted(at site) bool { return at.disruptedAt.IsZero() }
 
-// hasDayToSpare reports whether the case could lie untouched for a working day beyond the step's limit, before it is
-// late or counts as idle.
+// hasDayToSpare reports whether an officer could miss the current step's due date by one working day without further
+// harm. The case as a whole must still be on time then, and must not have lain untouched for long enough to be reported
+// as idle.
 func (p *process) hasDayToSpare() bool {
 	isTooSoon := func(at time.Time) bool { return p.workingMinutes(p.latest.Due, at) < workingDay }
 	if timer := p.firstTimer(); timer != nil && isTooSoon(timer.Due) {
@@ -102,15 +117,17 @@ func (p *process) hasDayToSpare() bool {
 	return !hasThreshold || !isTooSoon(idleAt)
 }
 
-// ignoreWarning does nothing after a leader's reminder.
+// ignoreWarning simulates an officer who gets a reminder from a head, and still leaves the case untouched until it
+// counts as idle.
 func ignoreWarning(p *process) {
 	p.takeOnSomewhere(p.hasDays)
 	p.remindAfter(p.shareOfStep(50, 110))
 	p.idlePast(p.thresholdFrom("urgent", p.city.now), 2, 16)
 }
 
-// remindAfter leaves the case alone for some working minutes. Then the nearest head who does not hold it sends a
-// reminder, which does not count as touching it.
+// remindAfter waits for the given number of working minutes, and then simulates a supervisor sending a reminder about
+// the case. The supervisor is the head of the assigned unit or of a unit above it, and is never the case's own officer.
+// The case still counts as untouched afterwards. The script is aborted if no reminder can be sent.
 func (p *process) remindAfter(minutes int) {
 	p.require(p.wait(minutes))
 	touched, isSent := p.touchedAt, false
@@ -121,28 +138,31 @@ func (p *process) remindAfter(minutes int) {
 	p.require(isSent)
 }
 
-// heedWarning does the step after a reminder, perhaps days later, but within its limit.
+// heedWarning simulates an officer who gets a reminder, and then acts within the step's limit, although perhaps days
+// later. This is lawful, so it checks that the rule for detecting idle cases raises no false alarm.
 func heedWarning(p *process) {
 	p.takeOnSomewhere(p.hasDays)
 	p.remindAfter(p.shareOfStep(10, 50))
 	p.require(p.wait(p.shareOfStep(10, 80)))
 }
 
-// shelve lets nearly all of a timer run out and then hands the case on without work.
+// shelve simulates a unit that keeps a case until just before its deadline, and then passes it to the next unit without
+// having worked on it.
 func shelve(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.handsOver() && !p.hasWorked })
 	p.idleUntilDeadline()
-	p.require(p.isShelved()) // otherwise the unit kept its own limit, or got the case late
+	p.require(p.isShelved()) // false if the unit met its own step's limit, or received the case late
 	p.mustMake(advances, p.omitOptional)
 }
 
-// passOnInTime uses most of the step's limit and hands the case on.
+// passOnInTime simulates a unit that uses most of its step's time, and passes the case on before the step is due. This
+// is lawful, so it checks that the rule for detecting overdue cases raises no false alarm.
 func passOnInTime(p *process) {
 	finishJustInTime(p)
 	p.mustMake(advances)
 }
 
-// returnAgain returns a case repeatedly instead of deciding.
+// returnAgain simulates a unit that sends a case back four or five times instead of deciding it.
 func returnAgain(p *process) {
 	p.bounce(4, afterReading)
 }

@@ -11,62 +11,66 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// stay is a period in which a case remained with one holder, in one step. The labels of lateness are worked out from
-// stays, and not from the engine's account, because the scores would otherwise compare that account with itself.
-// Vacancies and leave come from the simulation's own records too.
+// stay is a period that a case spent in one step with one assignee. The simulation uses stays to work out who should be
+// blamed for a late case. The engine's own answer is then checked against the result, so stays must not rely on the
+// engine's breakdown of a case's time.
 //
-// The labels do share some inputs with the account, so the scores cannot reveal a fault in these: the calendar, the
-// tree of units, the case as package casefile folds it (holder, timers and gaps), its EligibleOfficers, and
-// [casefile.PublishedTime].
+// Stays do share some inputs with the engine, so the check cannot reveal bugs in those. They are the calendar, the tree
+// of units, [casefile.PublishedTime] and the [casefile.Case].
 type stay struct {
 	from, to time.Time // to is zero while the stay lasts
 	step     step
-	state    string // tells apart the states that share a step
-	// assignee names an officer also if the unit has only one for the work.
+	state    string // needed because several states can count as one step
+	// assignee is who held the case. If the case was unclaimed and only one officer could do the work, it names that
+	// officer.
 	assignee journal.Assignee
-	// limit is the working time that the visit was given, or noLimit.
+	// limit is the working time that the step was allowed, or noLimit.
 	limit time.Duration
-	// endsInPass is set if the holder chose to leave the work to somebody else.
+	// endsInPass is true if the stay ended because the assignee chose to pass the work to somebody else.
 	endsInPass bool
 }
 
-// noLimit is the limit of a stay whose step has none.
+// noLimit is the value of stay.limit and stepTime.allowed for a step that has no time limit.
 const noLimit = -1
 
-// step identifies the stays whose time adds up against one limit.
+// step identifies a part of a case's life that has its own time budget, such as the work in one state or one wait for
+// another agency. A case can be in the same step several times, and those periods (stays) share the budget.
 type step struct {
 	kind  stepKind
 	state string
-	// restarts counts how often the case's timers had started afresh, which gives every step its time again.
+	// restarts counts how often the case's timers had been restarted. A restart gives every step a fresh budget.
 	restarts int
-	// began tells apart waits and gaps, which never add up. It is zero for work.
+	// began tells separate waits apart, and also separate gaps (periods in which the journal showed no assignee). It is
+	// their start time, and is zero for work.
 	began time.Time
 }
 
-// stepKind says whose time a step takes.
+// stepKind says what a case was doing during a step, which determines how the step's overrun is calculated.
 type stepKind int
 
 const (
 	work            stepKind = iota
-	workInRest               // which gets the rest of the total
-	gap                      // in which the case was not on record
-	waitForRequests          // which have stays of their own
+	workInRest               // work that has no time of its own, and gets what is left of the case's total
+	gap                      // time for which the journal showed no assignee, as before a reopening
+	waitForRequests          // waiting for child cases, which have their own stays
 	waitForAgency
 )
 
-// noteStay ends the current stay with an entry that has just been applied to p.file, and begins the next if work is
-// owed.
+// noteStay updates p.stays after a new journal entry. Each stay is a period that the case spent in one step with one
+// assignee. noteStay ends the current stay, and starts another if an office or an outside body still has work to do.
+// The entry must already have been applied to p.file.
 func (p *process) noteStay(e *journal.Entry) {
 	at := e.EffectiveAt()
-	// No stay is open before the first entry, or while no work was owed.
+	// No stay is open before the first entry, or while nobody had work to do.
 	if n := len(p.stays); n > 0 && p.stays[n-1].to.IsZero() {
 		at = calendar.Later(at, p.stays[n-1].from) // a backdated entry must not end a stay before it began
 		p.stays[n-1].to = at
 		p.stays[n-1].endsInPass = p.isPassBy(p.stays[n-1].assignee, e)
 	}
 
-	// An entry such as a reopening records a gap, which is past time in which the journal showed no holder. A gap in
-	// which the case would have waited anyway delayed no work.
+	// An entry may reveal a gap: a past period in which the journal showed no assignee, such as the time before an
+	// ended case was reopened. Ignore the gap if the case would have been waiting anyway, because then it delayed no
+	// work.
 	if !e.Gap.To.IsZero() && e.Gap.Wait == "" {
 		p.stays = append(p.stays, gapStay(e.Gap.From, e.Gap.To, e.Gap.Assignee.Unit))
 	}
@@ -83,7 +87,11 @@ func (p *process) noteStay(e *journal.Entry) {
 	}
 }
 
-// isPassBy reports whether an entry is the forward of a unit that still has the role, or an officer's own release.
+// isPassBy reports whether the entry shows the assignee choosing to pass the case to somebody else. If the step runs
+// late, the time before such a pass is blamed on that assignee.
+//
+// An officer passes a case by releasing or reassigning it, and a unit by forwarding it. A forward does not count if the
+// unit no longer has the step's role, because the unit then had no choice.
 func (p *process) isPassBy(assignee journal.Assignee, e *journal.Entry) bool {
 	if e.Kind == journal.Forwarded {
 		return slices.Contains(p.file.UnitsFor(p.Machine, p.timeline.At(e.At), assignee.Role), assignee.Unit)
@@ -92,12 +100,17 @@ func (p *process) isPassBy(assignee journal.Assignee, e *journal.Entry) bool {
 	return changesOfficer && e.Actor == assignee.Officer && e.Assignee.Officer != assignee.Officer
 }
 
-// gapStay returns a period in which a unit kept a case off the record. No time is allowed for that.
+// gapStay returns a stay for a period in which a unit kept a case off the record. The stay has a time budget of zero,
+// so all of it is overrun.
 func gapStay(from, to time.Time, unit string) stay {
 	return stay{from: from, to: to, step: step{kind: gap, began: from}, assignee: journal.Assignee{Unit: unit}}
 }
 
-// stayFrom returns the stay in which p.file stands, and whether any office or outside body owes work in it.
+// stayFrom begins a new stay at the given time, for the case's current step and assignee. A stay is a period that may
+// later be blamed for the case being late.
+//
+// The result isOwed reports whether an office or an outside body has work to do; if not, there is no stay. It is false
+// if the case has ended, is suspended, or waits for the applicant, a date or a program.
 func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 	file := &p.file
 	if file.Ended() || file.Suspended() {
@@ -118,14 +131,17 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 		next.step.began = file.StepTimer.Started
 	case "":
 		next.assignee = file.Assignee
-		if next.limit != noLimit { // a return is given only what is left, but the stays add up against the whole
+		// The step timer allows only what earlier visits to this step have left over. Add their time back, to get the
+		// step's whole budget.
+		if next.limit != noLimit {
 			next.limit += time.Duration(file.StepTimer.Balance.Spent()) * time.Minute
 		}
-		// An officer who alone can do the work answers for the case even without having claimed it.
+		// If only one officer can do the work, that officer is responsible even without having claimed the case.
 		if eligible := file.EligibleOfficers(p.timeline.At(at)); len(eligible) == 1 {
 			next.assignee.Officer = cmp.Or(file.Assignee.Officer, eligible[0])
 		}
-		// All states without a time of their own count as one step, because they share the rest of the total.
+		// All states without a time of their own count as one step, because they share what is left of the case's
+		// total.
 		if p.getsRest(file.State) {
 			next.step = step{kind: workInRest, restarts: next.step.restarts}
 		}
@@ -135,18 +151,22 @@ func (p *process) stayFrom(at time.Time) (next stay, isOwed bool) {
 	return next, true
 }
 
-// getsRest reports whether the published table gives a state no time of its own.
+// getsRest reports whether the named state has no time of its own, and instead gets whatever is left of the case's
+// total time.
 func (p *process) getsRest(name string) bool {
 	state := p.State(name)
 	if state == nil || len(state.Within.Limits) == 0 {
 		return false
 	}
 	limits := state.Within.Limits
-	return limits[len(limits)-1].Limit.IsRest // the simulated districts have no class, so the default applies
+	return limits[len(limits)-1].Limit.IsRest // the last limit is the default, which applies to all simulated districts
 }
 
-// limitOfVisit returns the working time that the visit of p.file has. It is at least the
-// published time of the step, or noLimit if the visit has no due date or the awaited documents have been supplied.
+// limitOfVisit returns the working time that the case is allowed for its current step. That is the time from the start
+// of the step timer to its due date, or the time that the procedure publishes for the step if that is longer.
+//
+// It returns noLimit if the step has no due date. It also does so once the applicant has supplied requested documents,
+// because the step's limit applied only to the wait for them.
 func (p *process) limitOfVisit() time.Duration {
 	visit := &p.file.StepTimer
 	if visit.Due.IsZero() || p.file.Supplied {
@@ -158,7 +178,12 @@ func (p *process) limitOfVisit() time.Duration {
 	return max(given, time.Duration(published.N)*time.Minute)
 }
 
-// staysUntil returns the stays up to an instant, after those of a voided case that this one replaces.
+// staysUntil returns the case's stays up to the given time. A stay is a period that the case spent in one step with one
+// assignee.
+//
+// A case may replace one that was voided as a mistake, and then keeps the original time of receipt. The list therefore
+// starts with the stays of the voided case. The time between the two cases is charged to the unit that voided the
+// first.
 func (p *process) staysUntil(end time.Time) (stays []stay) {
 	if voided := p.replaced(); voided != nil {
 		stays = append(voided.staysUntil(end), gapStay(p.file.Predecessor.Ended, p.file.Opened, voided.actorUnit))
@@ -173,7 +198,9 @@ func (p *process) staysUntil(end time.Time) (stays []stay) {
 	return stays
 }
 
-// replaced returns the voided case from whose receipt this one counts, or nil.
+// replaced returns the process that simulates this case's predecessor, or nil if there is none. A case that was entered
+// by mistake can be voided, and replaced by a new case that keeps the original time of receipt. The voided case is the
+// predecessor.
 func (p *process) replaced() *process {
 	if p.file.Predecessor.ReceivedAt.IsZero() {
 		return nil
@@ -181,7 +208,7 @@ func (p *process) replaced() *process {
 	return p.city.findProcess(p.file.Follows)
 }
 
-// findProcess returns the process of a case, or nil.
+// findProcess returns the process that simulates the case with the given ID, or nil if there is none.
 func (c *City) findProcess(id string) *process {
 	i := slices.IndexFunc(c.processes, func(p *process) bool { return p.id == id })
 	if i < 0 {
@@ -190,7 +217,8 @@ func (c *City) findProcess(id string) *process {
 	return c.processes[i]
 }
 
-// runningTime returns the working time between two instants that lies outside some pauses.
+// runningTime returns the working time in the given interval, excluding the pauses. The pauses must not overlap each
+// other.
 func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.Pause) time.Duration {
 	sum := cal.Between(from, to)
 	for _, pause := range pauses {

@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A man asks for a copy of his birth record. Each commune says that another keeps the book, and by the evening he is
-// back where he began.
+// The script of the demo's example of buck-passing between districts. A man asks for a copy of his birth record. Each
+// commune transfers his case to another, and by the evening it is back where it began.
 var (
 	errandOpening     = storyTransition{1, 8, 30, "", map[string]any{"requester": errandApplicant, "event": "birth"}}
 	errandTransitions = []storyTransition{
@@ -32,16 +32,17 @@ func transferTo(district, reason string) map[string]any {
 	return map[string]any{engine.KeyDistrict: district, engine.KeyReason: reason}
 }
 
-// scheduleErrand schedules the case that is sent from commune to commune, if the city has them all. It has no process,
-// and so stays at the last desk.
+// scheduleErrand schedules the demo's scripted case that three communes transfer to each other in a circle. It does
+// nothing in a demo that lacks those communes. No simulated officer works on the case afterwards, so it stays where the
+// last transfer leaves it.
 func (c *City) scheduleErrand() {
-	if c.findDistrict("xa-dong-lua") == nil { // a smaller demo lacks this one first
+	if c.findDistrict("xa-dong-lua") == nil { // checking one is enough, because a smaller demo drops this commune first
 		return
 	}
 	home := site{c.findDistrict(errandHome), c.models[errandProcedure]}
 	current := journal.CaseRef{District: errandHome}
 
-	c.rng = newRand(c.Seed, math.MaxUint64-2) // a stream of its own, so that the other cases stay as they are
+	c.rng = newRand(c.Seed, math.MaxUint64-2) // a separate random stream, so that adding this case changes no other
 	c.schedule(errandOpening.timeIn(home.district), func() {
 		opening := engine.Opening{Procedure: home.Name, Applicant: errandApplicant}
 		opening.Command = engine.Command{Actor: home.receptionists()[0], At: c.now}
@@ -57,7 +58,8 @@ func (c *City) scheduleErrand() {
 	}
 }
 
-// transfer makes a scripted transfer, and returns the successor once it is opened.
+// transfer sends a scripted command that transfers a case to another district. It then runs the engine's background
+// work, which opens the new case in that district, and returns a reference to the new case.
 func (c *City) transfer(from journal.CaseRef, transition storyTransition) (journal.CaseRef, error) {
 	at := site{c.findDistrict(from.District), c.models[errandProcedure]}
 	cmd := engine.Command{Event: transition.event, Actor: at.receptionists()[0], At: c.now, Input: transition.values}
@@ -74,7 +76,9 @@ func (c *City) transfer(from journal.CaseRef, transition storyTransition) (journ
 	return entry.TransferredTo, c.sweep()
 }
 
-// followFirstTransfer returns the case that continues the first transferred one of errandProcedure, or nil.
+// followFirstTransfer finds the demo's example of a case that was passed between districts. It takes the first
+// transferred case of errandProcedure, follows all its transfers, and returns the last case in the chain. It returns
+// nil if no such case has been transferred.
 func followFirstTransfer(ctx context.Context, client *engine.Client) (*view.CaseDetail, error) {
 	list, err := client.Cases(ctx, view.Query{Procedure: errandProcedure, Outcome: string(procedure.Transferred)})
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Attachments returns the attachments of a database: the folder or bucket of --attachments if db is --db, otherwise a
-// folder next to the file. For PostgreSQL that folder is in the working directory. It fails only for a faulty address.
+// Attachments returns the storage for the files attached to the cases in the database db. The storage is the folder or
+// S3 bucket that [App.AttachmentPlace] names. Attachments fails only if a bucket's address or settings are invalid.
 func (a *App) Attachments(db string) (store.Attachments, error) {
 	place := a.AttachmentPlace(db)
 	if !IsBucket(place) {
@@ -26,8 +26,11 @@ func (a *App) Attachments(db string) (store.Attachments, error) {
 	return bucket, nil
 }
 
-// AttachmentPlace returns the folder or the address that [App.Attachments] opens. Once that has succeeded, the address
-// is known to hold no secret.
+// AttachmentPlace returns the folder or bucket URL that holds the attachments of the database db. If db is the --db
+// database and --attachments is set, it returns that flag's value. Otherwise it returns the folder motcua-attachments
+// next to the SQLite file or, for PostgreSQL, in the working directory.
+//
+// Print the result only after [App.Attachments] has succeeded, because an invalid URL may contain a secret key.
 func (a *App) AttachmentPlace(db string) string {
 	if db == a.DB && a.AttachmentsAt != "" {
 		return a.AttachmentsAt
@@ -40,12 +43,14 @@ func (a *App) AttachmentPlace(db string) string {
 	return filepath.Join(parent, "motcua-attachments")
 }
 
-// IsBucket reports whether a place for attachments is an address. A mistyped one must not become a folder.
+// IsBucket reports whether a location for attachments is meant as the URL of an S3 bucket rather than a folder. It also
+// matches malformed URLs, so that a typing mistake causes an error instead of creating a folder.
 func IsBucket(place string) bool {
 	return strings.Contains(place, "://") || strings.HasPrefix(strings.ToLower(place), "s3:")
 }
 
-// SharesAttachments reports whether another database uses the same folder of attachments as --db.
+// SharesAttachments reports whether the other database keeps its attachments in the same folder as the --db database.
+// The backup command uses it to warn that a backup has no separate copy of the attachments.
 func (a *App) SharesAttachments(other string) bool {
 	ours, _ := os.Stat(a.AttachmentPlace(a.DB))
 	theirs, _ := os.Stat(a.AttachmentPlace(other))

@@ -16,8 +16,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Backup copies the engine's database to a SQLite file, which appears only after it is complete and verified. It sets
-// the attachments and the progress of the options.
+// Backup copies the engine's database to a SQLite file, and returns a summary for printing. The file appears only once
+// the copy is complete and verified. Backup overrides options.Attachments and options.Progress, to copy attachments to
+// a folder next to the file and to show a progress bar.
 func (a *App) Backup(
 	ctx context.Context, from *engine.Engine, to string, options backup.Options,
 ) (render.Backup, error) {
@@ -28,9 +29,10 @@ func (a *App) Backup(
 	return DescribeBackup(ctx, from, to, result), nil
 }
 
-// DescribeBackup returns the document of a copy that was written to a database.
+// DescribeBackup converts the result of a backup or a restore into a summary for printing. The summary names the
+// destination database (to), with any password hidden.
 func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, result backup.Result) render.Backup {
-	zone, _ := eng.Zone(ctx, "") // the copy is made, and must not seem to have failed
+	zone, _ := eng.Zone(ctx, "") // ignore the error, because the copy has succeeded and must not be reported as failed
 	return render.Backup{
 		To:        Redact(to),
 		At:        result.At,
@@ -46,19 +48,24 @@ func DescribeBackup(ctx context.Context, eng *engine.Engine, to string, result b
 	}
 }
 
-// KeepsVirtualClock reports whether a copy of a database needs a virtual clock. That of a backup stands still anyway.
+// KeepsVirtualClock reports whether a copy of a database must use a virtual (simulated) clock, given the health report
+// of that database. A copy keeps the kind of clock that the original had.
+//
+// The database may itself be a backup file, as in a restore. Its time stands still, so it always reports a virtual
+// clock. The answer then comes from the backup's record of the original's clock.
 func KeepsVirtualClock(h engine.Health) bool {
 	return h.IsVirtual && (h.Backup.At.IsZero() || h.Backup.Virtual)
 }
 
-// backup copies an engine's data into the SQLite file to. It writes a draft, and verifies it before it takes that name.
+// backup implements [App.Backup]. It writes the copy under a temporary name, verifies it, and then renames it. It
+// refuses to overwrite a file that may still be needed, such as the backup of another database.
 func (a *App) backup(
 	ctx context.Context, from *engine.Engine, to string, options backup.Options,
 ) (result backup.Result, err error) {
 	switch {
 	case IsPostgres(to):
 		return backup.Result{}, BadInput("a backup can be written only to a file; to load a backup into PostgreSQL, use motcua restore FILE")
-	case isMalformedAddress(to): // a mistyped database address may hold a password, and must not become a file name
+	case isMalformedAddress(to): // a mistyped database URL may contain a password, and must not become a file name
 		return backup.Result{}, openError(to, Create, store.ErrInvalid)
 	}
 
@@ -79,13 +86,13 @@ func (a *App) backup(
 	options.Progress = func(done, all int64) { bar.Update(int(done), int(all)) }
 
 	config := sqlite.Config{Path: to, Virtual: KeepsVirtualClock(health)}
-	forAudit := options.ForAudit || health.Backup.ForAudit // a copy of an audit copy is one too
+	forAudit := options.ForAudit || health.Backup.ForAudit // a copy of an audit copy is also an audit copy
 	fill := func(draft *sqlite.Store) (err error) {
 		result, err = backup.Write(ctx, from, draft, options)
 		if err != nil {
 			return err
 		}
-		if forAudit { // it replaces only another audit copy, which cannot be restored
+		if forAudit { // an audit copy can only replace another audit copy, so no backup is at risk
 			return nil
 		}
 		return checkKeepsSoundBackup(to, result)
@@ -97,10 +104,11 @@ func (a *App) backup(
 	return result, nil
 }
 
-// errDamageWouldReplace stops a copy with a damaged case from taking the name of an earlier one.
+// errDamageWouldReplace is returned when a backup that contains a damaged case would overwrite an existing file.
 var errDamageWouldReplace = errors.New("a damaged copy would replace a backup")
 
-// checkKeepsSoundBackup refuses to replace a file by a copy with damage, because only an earlier backup can repair it.
+// checkKeepsSoundBackup returns an error if the new backup contains damaged cases and would overwrite an existing file.
+// The earlier backup must be kept, because it may be the only way to repair those cases.
 func checkKeepsSoundBackup(file string, result backup.Result) error {
 	if _, err := os.Stat(file); err == nil && len(result.Damaged) > 0 {
 		return errDamageWouldReplace
@@ -108,12 +116,13 @@ func checkKeepsSoundBackup(file string, result backup.Result) error {
 	return nil
 }
 
-// backupWriteError explains why a backup could not be written to a file.
+// backupWriteError converts an error from writing a backup file into a message for the user. Set forAudit if the file
+// was to be an audit copy, which omits personal data and must never replace a full backup.
 func backupWriteError(file string, forAudit bool, err error) error {
 	if errors.Is(err, errDamageWouldReplace) {
 		return BadInput("the data of a case is damaged, so the earlier backup %q was not overwritten; choose another name", file)
 	}
-	// The store lets a backup replace an earlier copy of either kind, but an audit copy only another audit copy.
+	// A full backup may replace any earlier copy, but an audit copy may replace only another audit copy.
 	if errors.Is(err, fs.ErrExist) {
 		if forAudit {
 			return BadInput("%q already exists and is not an audit copy, so it was not overwritten; choose another name", file)
@@ -121,8 +130,8 @@ func backupWriteError(file string, forAudit bool, err error) error {
 		return BadInput("%q already exists and is not a backup, so it was not overwritten; choose another name", file)
 	}
 
-	// An error that is not the engine's, such as one of the file system, is reported as a failed write. So is the cause
-	// of an unavailable store, if the error has one. Any other error of the engine keeps its own message.
+	// Report file system errors as a failed write, whether or not the engine has wrapped them in ErrUnavailable. Other
+	// errors of the engine keep their own message.
 	engineErr, ok := errors.AsType[*errs.Error](err)
 	if !ok {
 		return WriteError(file, err)
@@ -133,20 +142,24 @@ func backupWriteError(file string, forAudit bool, err error) error {
 	return err
 }
 
-// BackupFile is what a file turns out to be when it is read as a backup.
+// BackupFile describes a file that may be a backup. It is returned by [ReadBackupFile].
 type BackupFile struct {
-	// HasData reports a full backup with at least one district. IsOwn is [backup.IsOwn].
+	// HasData reports whether the file is a full backup with at least one district. IsOwn reports whether it is a
+	// backup of the engine's own database; see [backup.IsOwn].
 	HasData, IsOwn bool
-	// At is the time as of which the backup was made.
+	// At is the time of the data in the backup.
 	At time.Time
-	// Secrets has the secret of each district, which tells it from one that was set up again under its name.
+	// Secrets maps each district's name to the random secret that it was created with. The secret distinguishes the
+	// district from another that was later created under the same name.
 	Secrets map[string][]byte
 }
 
-// ReadBackupFile describes a file as a backup, and says whether it belongs to eng, which may be nil. An audit copy, or
-// a database that is no copy, gives the zero BackupFile. It changes no byte of the file, and fails if it cannot read
-// the file as a database. After an error the result holds what was learnt before it, so that a caller can still tell a
-// backup with data from a file that may be anything.
+// ReadBackupFile inspects a SQLite file, without modifying it, to find out whether it is a backup of eng's database. If
+// eng is nil, the result's IsOwn is false. The result is zero if the file is a live database, or an audit copy (which
+// omits personal data and cannot be restored).
+//
+// If an error occurs, the result still holds what was read before it. A caller can therefore check HasData to avoid
+// overwriting a partly readable backup.
 func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (BackupFile, error) {
 	st, err := sqlite.Open(ctx, sqlite.Config{Path: file, Mode: sqlite.ReadOnly})
 	if err != nil {
@@ -168,24 +181,27 @@ func ReadBackupFile(ctx context.Context, eng *engine.Engine, file string) (Backu
 		return found, err
 	}
 	found.HasData = len(districts) > 0
-	// A secret that cannot be read is left out, so that the file is still recognised as a backup. That district then
-	// gives no evidence about which set-up the backup comes from.
+	// Skip a secret that cannot be read, so that the file is still recognised as a backup.
 	for _, district := range districts {
 		if secret, err := st.Secret(ctx, district.Name); err == nil {
 			found.Secrets[district.Name] = secret
 		}
 	}
 
-	// Ownership is shown by the secrets of the districts, so a backup without districts belongs to no database.
+	// IsOwn compares the secrets of districts, so a backup without districts belongs to no database.
 	if found.HasData && eng != nil {
 		found.IsOwn, err = backup.IsOwn(ctx, eng, st)
 	}
 	return found, err
 }
 
-// checkReplaceable refuses to replace the backup of another database or release, or one of this database while it
-// awaits approval. It lets an audit copy or a backup without districts pass, unless another release wrote it. The store
-// refuses to replace a file that is no backup.
+// checkReplaceable returns an error if writing a backup to the file would destroy a backup that must be kept:
+//
+//   - a file written by an incompatible release;
+//   - a backup of another database;
+//   - a backup of this database, if this database may be only a test copy; see [AwaitsApproval].
+//
+// It does not protect files that are not backups, because [sqlite.WriteAtomically] does.
 func checkReplaceable(ctx context.Context, from *engine.Engine, file string) error {
 	old, err := ReadBackupFile(ctx, from, file)
 	switch {
@@ -206,8 +222,9 @@ func checkReplaceable(ctx context.Context, from *engine.Engine, file string) err
 	return err
 }
 
-// AwaitsApproval reports whether any district awaits approval. Such a database may be a copy for testing, and must not
-// delete the backups of its original.
+// AwaitsApproval reports whether the database may be only a test copy, which must not delete or overwrite the backups
+// of its original. After a database is restored or copied, an administrator must confirm that it is the one in use. The
+// result is true while any district lacks that confirmation.
 func AwaitsApproval(ctx context.Context, eng *engine.Engine) (bool, error) {
 	isEmpty, err := admin.IsEmpty(ctx, eng)
 	if err != nil {

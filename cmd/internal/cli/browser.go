@@ -7,7 +7,8 @@ import (
 	"runtime"
 )
 
-// HasDesktop reports whether somebody probably sits at a screen of this machine.
+// HasDesktop reports whether the user is probably at this machine's graphical desktop, so that opening a browser is
+// useful. It is false in an SSH session.
 func (a *App) HasDesktop() bool {
 	alwaysHasScreen := runtime.GOOS == "windows" || runtime.GOOS == "darwin"
 	hasDisplay := a.Getenv("DISPLAY") != "" || a.Getenv("WAYLAND_DISPLAY") != ""
@@ -15,10 +16,10 @@ func (a *App) HasDesktop() bool {
 	return (alwaysHasScreen || hasDisplay) && !isRemote
 }
 
-// OpenBrowser shows a page in the browser. It saves the page in a file that only the user can read, replacing the
-// previous one, and waits for the command that opens the file.
+// OpenBrowser shows an HTML page in the user's browser. It writes the page to a file that only the user can read,
+// replacing the page of any earlier call. It waits for the command that opens the file to exit.
 func OpenBrowser(page []byte) error {
-	// The browser may read the file after this program has ended, so it cannot be a temporary one that is removed.
+	// Use a lasting file rather than a temporary one, because the browser may read it after this program has exited.
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return err

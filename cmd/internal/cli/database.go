@@ -15,19 +15,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// OpenMode says what opening a database may do to it.
+// OpenMode says whether [App.OpenStore] may create or modify a database.
 type OpenMode uint8
 
 // The modes of opening a database.
 const (
 	Existing OpenMode = iota // the database must exist
 	Create                   // the database is created if it is missing
-	ReadOnly                 // the database must exist, and no byte of it changes
-	Migrate                  // like Create, and on Citus existing tables are distributed
+	ReadOnly                 // the database must exist, and is not modified
+	// like Create, and also spreads existing tables over the nodes of a Citus (sharded PostgreSQL) cluster
+	Migrate
 )
 
-// OpenStore opens a SQLite file or a PostgreSQL database. With virtual, a new one gets a virtual clock. The errors are
-// worded for the user.
+// OpenStore opens the database db, which is the path of a SQLite file or a PostgreSQL URL. If virtual is true, a new
+// database gets a virtual (simulated) clock. The errors are ready to show to the user, and contain no passwords.
 func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual bool) (store.Store, error) {
 	if isMalformedAddress(db) {
 		return nil, openError(db, mode, store.ErrInvalid)
@@ -36,14 +37,14 @@ func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual b
 		return a.openPostgres(ctx, db, mode, virtual)
 	}
 
-	// The other modes may create a database, and an empty file serves for that.
+	// Reject an empty file, except in the modes that may create a database in it.
 	if mode == Existing || mode == ReadOnly {
 		if err := CheckNotTruncated(db); err != nil {
 			return nil, err
 		}
 	}
-	// Opening for writing would mix the foreign -wal into the file for good. A reader changes nothing, so it is let
-	// through, although what it reads may be such a mixture.
+	// Opening the file for writing would permanently merge the other database's -wal file into it. Read-only access
+	// does no damage, so allow it, although it may see a mixture of both databases.
 	if mode != ReadOnly && HasForeignWAL(db) {
 		message := i18n.T("the database file %q was replaced, but the -wal file next to it belongs to the earlier database", db)
 		return nil, &ExitError{Status: StatusFailed, Message: message, Cause: store.ErrCorrupt}
@@ -64,17 +65,21 @@ var sqliteModes = map[OpenMode]sqlite.Mode{
 	Migrate:  sqlite.Create,
 }
 
-// HasForeignWAL reports whether a backup was copied over a database whose -wal is still there. SQLite would mix the
-// two. The process must not have the database open, because closing any descriptor of a file drops its locks.
+// HasForeignWAL reports whether the SQLite file db has a -wal file (write-ahead log) that belongs to a different
+// database. That happens when somebody copies a backup over a database and leaves the old -wal file in place. SQLite
+// would corrupt the backup by applying that log.
+//
+// Do not call it while this process has the database open, because closing any descriptor of a file releases the
+// process's locks on that file.
 func HasForeignWAL(db string) bool {
-	// This is only a precaution: if a file cannot be examined, the answer is no, and opening the database reports any
+	// This check is only a precaution, so return false if a file cannot be read. Opening the database will report any
 	// real problem.
 	wal, err := os.Stat(db + "-wal")
 	if err != nil {
 		return false // usually there is no -wal
 	}
 	if wal.Size() == 0 {
-		return false // it holds no pages to mix in
+		return false // an empty log can do no harm
 	}
 
 	file, err := os.Open(db)
@@ -83,8 +88,8 @@ func HasForeignWAL(db string) bool {
 	}
 	defer file.Close()
 
-	// One byte of SQLite's header says whether the file uses a WAL. A backup gets a WAL only
-	// when it is first opened for writing.
+	// One byte of SQLite's header says whether the file uses a WAL. A backup does not use a WAL until it is first
+	// opened for writing, so any -wal file next to it must be another database's.
 	const formatOffset, withoutWAL = 18, 1
 	var format [1]byte
 	if _, err := file.ReadAt(format[:], formatOffset); err != nil {
@@ -93,12 +98,12 @@ func HasForeignWAL(db string) bool {
 	return format[0] == withoutWAL
 }
 
-// CheckNotTruncated refuses a database file of zero bytes, as a failed copy leaves it. SQLite would take it for a new
-// database.
+// CheckNotTruncated returns an error if the SQLite file db exists but is empty, as it may be after a failed copy.
+// SQLite would silently treat that file as a new database.
 func CheckNotTruncated(db string) error {
 	info, err := os.Stat(db)
 	if err != nil {
-		return nil // other problems show when the database is opened
+		return nil // opening the database will report any real problem
 	}
 	if !info.Mode().IsRegular() || info.Size() > 0 {
 		return nil
@@ -136,7 +141,8 @@ var postgresModes = map[OpenMode]postgres.Mode{
 	Migrate:  postgres.Migrate,
 }
 
-// OpenEmptyStore opens a database with a virtual clock for a simulation. It refuses a database that has a district.
+// OpenEmptyStore opens or creates a database for a simulation, with a virtual clock. It returns an error if the
+// database already contains a district.
 func (a *App) OpenEmptyStore(ctx context.Context, db string) (store.Store, error) {
 	st, err := a.OpenStore(ctx, db, Create, true)
 	if err != nil {
@@ -155,12 +161,13 @@ func (a *App) OpenEmptyStore(ctx context.Context, db string) (store.Store, error
 	return st, nil
 }
 
-// NotEmptyError refuses a database that should be empty.
+// NotEmptyError returns the error for a command that needs an empty database but found data in db.
 func NotEmptyError(db string) error {
 	return BadInput("%q already contains data and was not changed; choose another database", Redact(db))
 }
 
-// IsStoreMissing reports whether --db does not exist yet. Other problems show when it is opened.
+// IsStoreMissing reports whether the database named by --db has not been created yet. It returns false for any other
+// problem, which is reported when the database is opened.
 func (a *App) IsStoreMissing(ctx context.Context) bool {
 	if !IsPostgres(a.DB) {
 		_, err := os.Stat(a.DB)
@@ -175,7 +182,8 @@ func (a *App) IsStoreMissing(ctx context.Context) bool {
 	return false
 }
 
-// unsafeServerError lists the settings for which a server is refused, one per line.
+// unsafeServerError returns the error for a PostgreSQL server with unsafe settings, such as those that could lose
+// committed data. The message lists the settings, one per line.
 func unsafeServerError(e *postgres.SettingsError) error {
 	text := i18n.T("the PostgreSQL server does not meet the requirements:")
 	for _, s := range e.Settings {
@@ -184,7 +192,8 @@ func unsafeServerError(e *postgres.SettingsError) error {
 	return &ExitError{Status: StatusFailed, Message: i18n.T("%v\n  fix the server's settings, or pass --unsafe and risk losing acknowledged commands", text)}
 }
 
-// openError explains why a database could not be opened.
+// openError converts an error from opening the database db into a message for the user, with advice where the cause is
+// known. Passwords are removed from the message.
 func openError(db string, mode OpenMode, err error) error {
 	name := Redact(db)
 	if edition, ok := errors.AsType[*store.EditionError](err); ok {
@@ -196,10 +205,11 @@ func openError(db string, mode OpenMode, err error) error {
 	}
 
 	switch {
-	// This is an ErrMissing too, but motcua creates only the tables of a PostgreSQL database, so the advice differs.
+	// Check this before ErrMissing, which it also matches. The advice differs, because motcua creates only the tables
+	// of a PostgreSQL database, and not the database itself.
 	case sqlState(err) == stateUnknownDatabase:
 		return BadInput("database %q does not exist on the server; create it with createdb", name)
-	// These modes create what is missing, so the error means that this role may not create the tables.
+	// These modes create missing tables, so the error means that the PostgreSQL role lacks the right to do so.
 	case errors.Is(err, store.ErrMissing) && (mode == Create || mode == Migrate):
 		return BadInput("%q has no tables yet, and only its owner can create them; run motcua migrate with the owner's URL", name)
 	case errors.Is(err, store.ErrMissing):
@@ -228,7 +238,8 @@ func openError(db string, mode OpenMode, err error) error {
 	return Failed(RedactError(db, err), "cannot open database %q", name)
 }
 
-// incompatibleError refuses a database or a backup of another schema edition, and names the release that opens it.
+// incompatibleError returns the error for a database or backup whose schema this release cannot read or upgrade. The
+// message names the release that can open it, if that is known.
 func incompatibleError(name string, cause *store.EditionError) error {
 	release := i18n.T("the release that wrote it")
 	if cause.Release != "" {
@@ -238,7 +249,7 @@ func incompatibleError(name string, cause *store.EditionError) error {
 	return &ExitError{Status: StatusFailed, Message: message, Cause: cause}
 }
 
-// sqlState returns the SQLSTATE of an error, or "".
+// sqlState returns the PostgreSQL error code (SQLSTATE) in err, or "" if there is none.
 func sqlState(err error) string {
 	var withState interface{ SQLState() string }
 	if errors.As(err, &withState) {
@@ -247,14 +258,14 @@ func sqlState(err error) string {
 	return ""
 }
 
-// IsPostgres reports whether db is a PostgreSQL address and not a file.
+// IsPostgres reports whether db is a PostgreSQL URL rather than the path of a SQLite file.
 func IsPostgres(db string) bool {
 	scheme, _, found := strings.Cut(db, "://")
 	return found && (strings.EqualFold(scheme, "postgres") || strings.EqualFold(scheme, "postgresql"))
 }
 
-// isMalformedAddress reports whether db looks like a mistyped address. It must not be used as a file name or printed,
-// because it may contain a password.
+// isMalformedAddress reports whether db looks like a database address but is not a postgres:// URL, as in "host=db
+// password=x". Such a value must not be used as a file name or printed, because it may contain a password.
 func isMalformedAddress(db string) bool {
 	if IsPostgres(db) {
 		return false
@@ -267,8 +278,8 @@ func isMalformedAddress(db string) bool {
 	return hasScheme || strings.Contains(lower, "password=") || otherAddress.MatchString(lower)
 }
 
-// otherAddress matches the ways in which other programs name a database. A host or a user has at least two letters,
-// unlike a drive of Windows, and a port at least three digits, unlike the minutes in the name of a backup.
+// otherAddress matches database addresses in the formats of other programs. To avoid matching file names, it requires
+// two characters for a host or user (unlike "c:"), and three digits for a port (unlike the time in "backup-10:30").
 var otherAddress = regexp.MustCompile(`^\s*(host|hostaddr|port|user|dbname|service|sslmode|server)\s*=` + // host=db port=5432
 	`|^([\w.-]+@)?([\w.-]{2,}|\[[0-9a-f:]+\]):\d{3,5}($|[/,?])` + // db:5432/motcua
 	`|^[\w.-]{2,}:[^/\\]*@`) // motcua:password@db

@@ -24,8 +24,8 @@ func (a *App) OpenInput(file string) (io.ReadCloser, int64, error) {
 	return OpenFile(file)
 }
 
-// OpenFile opens a file for reading and returns its size in bytes, or -1 if the size is unknown. It refuses a
-// directory.
+// OpenFile opens a file for reading. It also returns the file's size in bytes, or -1 if the size is unknown, as for a
+// pipe. It returns an error for a directory.
 func OpenFile(file string) (io.ReadCloser, int64, error) {
 	f, err := os.Open(file)
 	if err != nil {
@@ -49,7 +49,8 @@ func OpenFile(file string) (io.ReadCloser, int64, error) {
 // maxFile is the limit for ReadFile, in bytes. It is far above the size of any definition or settings file.
 const maxFile = 16 << 20
 
-// ReadFile reads a file of at most 16 MB. Its errors are for the user.
+// ReadFile returns the contents of a file, or an error if the file is larger than 16 MB. The errors are ready to show
+// to the user.
 func ReadFile(file string) ([]byte, error) {
 	in, _, err := OpenFile(file)
 	if err != nil {
@@ -67,11 +68,12 @@ func ReadFile(file string) ([]byte, error) {
 	return content, nil
 }
 
-// maxLine is the limit for a line of AnswerLines, in bytes.
+// maxLine is the longest input line that [App.AnswerLines] accepts, in bytes.
 const maxLine = 16 << 20
 
-// AnswerLines writes one line of JSON for each line of a file, in order and as the lines arrive. If answer fails, the
-// line is {"error": …} and the next one is read.
+// AnswerLines implements a command's batch mode. It calls answer for each line of the file ("-" for standard input),
+// and prints each result as one line of JSON. If answer fails, it prints {"error": …} and continues. Results are
+// printed as the input arrives, so another program can send one line at a time through a pipe.
 func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) error {
 	in, _, err := a.OpenInput(file)
 	if err != nil {
@@ -90,15 +92,15 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 		if err != nil && !isLast {
 			return errors.Join(writer.Flush(), ReadError(file, err)) // the answers so far are still delivered
 		}
-		if len(line) == 0 { // the EOF came alone; if it comes with a last line that lacks its newline, that is answered
+		if len(line) == 0 { // EOF with no data; a last line without a newline is answered below
 			return nil
 		}
 
 		if err := encoder.Encode(a.answerLine(line, answer)); err != nil {
 			return Failed(err, "cannot write")
 		}
-		// The answers are flushed when no input is at hand: the input may have ended, or its writer may be waiting for
-		// this answer before it sends more.
+		// Flush whenever no more input is buffered. The input may have ended, or the sender may be waiting for this
+		// answer before it sends more.
 		if reader.Buffered() == 0 {
 			if err := writer.Flush(); err != nil {
 				return Failed(err, "cannot write")
@@ -123,7 +125,9 @@ func (a *App) answerLine(line []byte, answer func([]byte) (any, error)) any {
 	return a.localised(doc)
 }
 
-// readLine appends the next line, including its end. It keeps only enough of an overlong line to detect that.
+// readLine appends the next line of r to line, including the newline. If the line is longer than maxLine, readLine
+// consumes all of it but keeps only a little more than maxLine bytes. That bounds memory, and still lets the caller
+// detect the excess.
 func readLine(r *bufio.Reader, line []byte) ([]byte, error) {
 	for {
 		part, err := r.ReadSlice('\n')
@@ -136,7 +140,8 @@ func readLine(r *bufio.Reader, line []byte) ([]byte, error) {
 	}
 }
 
-// WriteError reports that a file could not be written, with [StatusFailed]. It returns nil if err is nil.
+// WriteError wraps err in a message that the named file could not be written, with [StatusFailed]. It returns nil if
+// err is nil.
 func WriteError(name string, err error) error {
 	if err == nil {
 		return nil
@@ -144,27 +149,28 @@ func WriteError(name string, err error) error {
 	return Failed(err, "cannot write %q", name)
 }
 
-// WriteFile calls write to produce a file atomically: the data goes to a temporary file in the same directory, which is
-// synced and renamed if write succeeds. Only its owner can read it (0600), also if it replaces another file,
-// because it may hold personal values. A symbolic link stays a link if its target exists; a dangling link is replaced.
-// A pipe or device is written directly. A name that ends in .gz is compressed. WriteFile refuses to replace a
-// database, a backup, a seal or another release's proof, but recognises one only if it can read the file.
+// WriteFile creates or replaces a file atomically with the output of write. The data goes to a temporary file, which is
+// synced and renamed only if write succeeds. An error from write is returned unchanged. The output is compressed if
+// name ends in .gz.
 //
-// The error of write is returned as it is.
+// The file always gets mode 0600, because it may contain personal data. A symbolic link is followed if its target
+// exists, and is replaced otherwise. A pipe or a device is written directly.
+//
+// WriteFile refuses to overwrite files that cannot be recreated, such as a database; see [checkOverwritable].
 func WriteFile(name string, write func(io.Writer) error) error {
 	if err := checkOverwritable(name); err != nil {
 		return err
 	}
 
 	target := name
-	// Renaming over a link would replace the link, and not its target. A name that does not resolve, such as that of a
-	// new file, is used as it is.
+	// Resolve symbolic links, because renaming would replace the link instead of its target. If that fails, as for a
+	// new file, use the name as it is.
 	if resolved, err := filepath.EvalSymlinks(name); err == nil {
 		target = resolved
 	}
 	file, err := openDraft(target)
 	if err != nil {
-		// A file that cannot even be created most likely has a wrong name, so this is bad input.
+		// Report this as bad input, because the likely cause is a wrong path.
 		if e, ok := errors.AsType[*os.PathError](err); ok {
 			err = e.Err // hides the temporary name
 		}
@@ -173,8 +179,8 @@ func WriteFile(name string, write func(io.Writer) error) error {
 	}
 
 	path := file.Name()
-	if path != target { // a temporary file, and not a pipe or a device, which must not be removed
-		defer os.Remove(path) // finds nothing after the rename
+	if path != target { // remove only a temporary file, never a pipe or a device
+		defer os.Remove(path) // does nothing after a successful rename
 	}
 	defer file.Close() // for early returns; a second Close is harmless
 
@@ -190,16 +196,21 @@ func WriteFile(name string, write func(io.Writer) error) error {
 	return WriteError(name, os.Rename(path, target))
 }
 
-// The ways in which the files begin that [checkOverwritable] protects.
+// Patterns for the first bytes of the files that [checkOverwritable] protects.
 var (
 	databaseStart   = regexp.MustCompile(`^SQLite format 3\x00`)
 	checkpointStart = regexp.MustCompile(`^motcua/\S+\r?\n\d+\r?\n`)
 	proofStart      = regexp.MustCompile(`^\x{feff}?\{\s*"format":\s*"(motcua-proof-\d+)"`)
 )
 
-// checkOverwritable refuses a file that this program could not make again: a SQLite database or backup of any release,
-// a seal, or a proof in another release's format. Case numbers begin again in a new database, so even the default name
-// of a new proof may be that of an old one.
+// checkOverwritable returns an error if the named file exists and must not be overwritten, because it could not be
+// recreated. It protects:
+//
+//   - SQLite databases and backups;
+//   - seals, which are signed checkpoints for audits;
+//   - proofs of a case's history, if another release wrote them in a different format.
+//
+// Files are recognised by their first bytes, so an unreadable file is not protected.
 func checkOverwritable(name string) error {
 	start := startOfFile(name)
 	proof := proofStart.FindSubmatch(start)
@@ -215,14 +226,15 @@ func checkOverwritable(name string) error {
 	return nil
 }
 
-// startOfFile returns the first 256 bytes of a regular file, or as many as can be read.
+// startOfFile returns up to 256 bytes from the start of the named file. It returns nil if the file cannot be opened or
+// is not a regular file.
 func startOfFile(name string) []byte {
 	info, err := os.Stat(name)
 	if err != nil {
 		return nil
 	}
 	if !info.Mode().IsRegular() {
-		return nil // to read a pipe would wait for a writer
+		return nil // reading a pipe would block
 	}
 
 	file, err := os.Open(name)
@@ -235,7 +247,8 @@ func startOfFile(name string) []byte {
 	return start
 }
 
-// openDraft creates a private file next to target, or opens target itself if it is not a regular file.
+// openDraft creates a temporary file with mode 0600 next to target, for the caller to fill and rename. If target is not
+// a regular file, such as a pipe or a device, openDraft opens target itself for writing.
 func openDraft(target string) (*os.File, error) {
 	if info, err := os.Stat(target); err == nil {
 		if !info.Mode().IsRegular() {
@@ -245,7 +258,8 @@ func openDraft(target string) (*os.File, error) {
 	return os.CreateTemp(filepath.Dir(target), filepath.Base(target)+".*.part")
 }
 
-// writeBuffered calls write with a buffer over file, and with compression if name ends in .gz.
+// writeBuffered calls write with a buffered writer on file, and then flushes the buffer. The output is compressed with
+// gzip if name ends in .gz.
 func writeBuffered(file io.Writer, name string, write func(io.Writer) error) error {
 	buffer := bufio.NewWriter(file)
 	if !strings.HasSuffix(name, ".gz") {

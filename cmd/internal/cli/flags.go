@@ -13,8 +13,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Flags declares the flags of a command. Each method takes a flag as the help shows it, such as "--out FILE", and its
-// description in both languages. The variable's current value is the default. A mistake in a declaration panics.
+// Flags declares the flags of a command, with translated descriptions. Its methods take a flag in the form that the
+// help shows, such as "--out FILE". The current value of the flag's variable becomes the default. An invalid
+// declaration panics.
 type Flags struct {
 	app     *App
 	verb    *cobra.Command
@@ -22,27 +23,29 @@ type Flags struct {
 	heading string // set by Under
 }
 
-// Flags returns the flags of c.
+// Flags returns a [Flags] for declaring the flags of the command c.
 func (a *App) Flags(c *cobra.Command) Flags { return Flags{app: a, verb: c, set: c.Flags()} }
 
-// Under returns a copy of f whose flags the help lists under a heading, after the flags that have none. The help of a
-// command with headings lists its flags in the order of their declaration instead of alphabetically.
+// Under returns a copy of f for declaring flags that the help groups under the given heading. These groups follow the
+// flags without a heading. Under also makes the help list all of the command's flags in order of declaration, instead
+// of alphabetically.
 func (f Flags) Under(heading i18n.Msg) Flags {
 	f.set.SortFlags = false
 	f.heading = f.app.Tr(heading)
 	return f
 }
 
-// headingAnnotation holds the heading under which the help lists a flag.
+// headingAnnotation is the key of the flag annotation that holds the heading set by [Flags.Under].
 const headingAnnotation = "heading"
 
-// FlagGroup is a part of a command's help: the flags under one heading.
+// FlagGroup holds the flags that a command's help lists under one heading.
 type FlagGroup struct {
 	Heading string // "" for the flags that were declared without one
 	Flags   []*pflag.Flag
 }
 
-// GroupFlags returns the visible flags of a set by heading. The flags without a heading come first.
+// GroupFlags groups the flags of a set by the heading under which the help lists them; see [Flags.Under]. The flags
+// without a heading come first. Hidden flags are omitted.
 func GroupFlags(set *pflag.FlagSet) []FlagGroup {
 	groups := []FlagGroup{{}}
 	set.VisitAll(func(flag *pflag.Flag) {
@@ -61,12 +64,15 @@ func GroupFlags(set *pflag.FlagSet) []FlagGroup {
 	return slices.DeleteFunc(groups, func(group FlagGroup) bool { return len(group.Flags) == 0 })
 }
 
-// placeholderAnnotation holds the name of a flag's value, for the help.
+// placeholderAnnotation is the key of the flag annotation that [Placeholder] reads.
 const placeholderAnnotation = "placeholder"
 
-// Add declares a flag. The value is a pointer to its variable, or a function that parses each occurrence. A slice
-// collects all occurrences, each a list if the help shows commas. A variable that is itself a *string, passed as a
-// **string, stays nil unless the flag is given.
+// Add declares a flag, given in the form that the help shows, such as "--out FILE". Its description is msg, formatted
+// with args.
+//
+// The value is a pointer to the flag's variable, or a func(string) error that is called for each occurrence. A
+// *[]string collects all occurrences, and also splits them at commas and spaces if the placeholder has a comma, as in
+// "--only A,B". With a **string, the variable stays nil unless the flag is given.
 func (f Flags) Add(value any, flag string, msg i18n.Msg, args ...any) *pflag.Flag {
 	name, placeholder, _ := strings.Cut(strings.TrimPrefix(flag, "--"), " ")
 	usage := f.app.Tr(msg, args...)
@@ -111,12 +117,13 @@ func (f Flags) Add(value any, flag string, msg i18n.Msg, args ...any) *pflag.Fla
 // Placeholder returns the name of a flag's value, such as "FILE", or "" if the flag takes none.
 func Placeholder(f *pflag.Flag) string { return strings.Join(f.Annotations[placeholderAnnotation], "") }
 
-// Require declares a flag that must be given.
+// Require is like [Flags.Add], but the command fails if the flag is not given.
 func (f Flags) Require(value any, flag string, msg i18n.Msg, args ...any) {
 	must(f.verb.MarkFlagRequired(f.Add(value, flag, msg, args...).Name))
 }
 
-// Choice declares a flag that takes only its default or the words that it lists, as in "--format xes|ocel".
+// Choice declares a flag that accepts only the words listed in its declaration, as in "--format xes|ocel", or its
+// default value. The words are also offered for shell completion.
 func (f Flags) Choice(value *string, flag string, msg i18n.Msg, args ...any) {
 	name, list, _ := strings.Cut(flag, " ")
 	words := strings.Split(list, "|")
@@ -133,14 +140,15 @@ func (f Flags) Choice(value *string, flag string, msg i18n.Msg, args ...any) {
 	Complete(f.verb, added.Name, words...)
 }
 
-// Unlimited is the upper bound of a range that has none.
+// Unlimited is the value to pass to [Flags.Range] for a flag with no upper bound.
 const Unlimited = math.MaxInt
 
-// Range declares a flag that takes a number from least to most.
+// Range declares an integer flag that accepts only values between least and most, inclusive. A default below that range
+// means "not given", and is not shown in the help.
 func (f Flags) Range(value *int, least, most int, flag string, msg i18n.Msg, args ...any) {
 	added := f.Add(value, flag, msg, args...)
 	if *value < least {
-		added.DefValue = "" // the value means "not given", which the help must not offer
+		added.DefValue = ""
 	}
 
 	added.Value = checkedValue{added.Value, func() error {
@@ -154,7 +162,7 @@ func (f Flags) Range(value *int, least, most int, flag string, msg i18n.Msg, arg
 	}}
 }
 
-// listValue is the value of a flag that takes several items at once, with commas or spaces between them.
+// listValue wraps a repeatable flag so that one occurrence can give several items, separated by commas or spaces.
 type listValue struct{ pflag.Value }
 
 func (v listValue) Set(s string) error {
@@ -166,7 +174,7 @@ func (v listValue) Set(s string) error {
 	return nil
 }
 
-// checkedValue is the value of a flag that is checked each time it is set.
+// checkedValue wraps a flag's value so that check validates it each time that it is set.
 type checkedValue struct {
 	pflag.Value
 	check func() error
@@ -188,10 +196,11 @@ func Complete[T ~string](c *cobra.Command, flag string, values ...T) {
 	must(c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)))
 }
 
-// MissingFlag refuses a command line that lacks a flag.
+// MissingFlag returns the usage error for a required flag that was not given.
 func MissingFlag(flag string) error { return BadInput("%s is missing", flag) }
 
-// must panics at an error that only a mistake in a declaration can cause.
+// must panics if err is not nil. It is for errors that can only come from a programming mistake in a flag's
+// declaration.
 func must(err error) {
 	if err != nil {
 		panic(err)

@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// localiseHelp replaces cobra's English layout of the help, for root and the commands below it, with one in the user's
-// language. It also translates the descriptions of cobra's own commands.
+// localiseHelp replaces cobra's English help with help in the user's language, for root and all its subcommands. It
+// also translates the descriptions of cobra's built-in help and completion commands.
 func (a *App) localiseHelp(root *cobra.Command) {
 	root.PersistentFlags().BoolP("help", "h", false, a.Tr("Show help for the command"))
 	root.SetUsageFunc(func(cmd *cobra.Command) error {
@@ -29,8 +29,8 @@ func (a *App) localiseHelp(root *cobra.Command) {
 		}
 	})
 
-	// Cobra would add its own two commands only when it runs, too late to replace their texts. Their English Long is
-	// cleared, so that the help shows the translated Short.
+	// Add cobra's built-in commands now. Cobra would add them only in Execute, too late to translate them. Clear their
+	// English Long text, so that the help shows the translated Short.
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range root.Commands() {
@@ -50,13 +50,14 @@ func (a *App) localiseHelp(root *cobra.Command) {
 	}
 }
 
-// usage returns the part of a command's help that follows its description.
+// usage returns the part of a command's help that follows its description: the syntax, examples, subcommands and flags,
+// in the user's language.
 func (a *App) usage(cmd *cobra.Command) string {
 	out := render.NewPrinter(a.Lang)
 	out.Line("%s", out.Tr("Usage:"))
-	if cmd.Runnable() { // cobra's "completion" is not, because it only holds commands
+	if cmd.Runnable() { // false for cobra's "completion", which only has subcommands
 		line := translatePlaceholders(cmd.UseLine()).In(a.Lang)
-		if cmd.HasAvailableFlags() { // cobra usually appends the English word, which is replaced
+		if cmd.HasAvailableFlags() { // replace the English "[flags]" that cobra usually appends
 			line = strings.TrimSuffix(line, "[flags]") + out.Tr("[flags]")
 		}
 		out.Line("  %s", line)
@@ -88,7 +89,8 @@ func (a *App) usage(cmd *cobra.Command) string {
 	return out.String()
 }
 
-// printSubcommands lists the commands below cmd by section. Those that belong to no section come last.
+// printSubcommands prints the subcommands of cmd for its help, grouped by section. Subcommands without a section come
+// last.
 func printSubcommands(out *render.Printer, cmd *cobra.Command) {
 	rest := &cobra.Group{Title: out.Tr("Commands")}
 	if len(cmd.Groups()) > 0 {
@@ -106,7 +108,8 @@ func printSubcommands(out *render.Printer, cmd *cobra.Command) {
 	}
 }
 
-// printFlags lists the flags of a set under their headings. title stands above the flags that have no heading.
+// printFlags prints a table of flags for the help, grouped by heading. The title is the heading for flags that were
+// declared without one.
 func printFlags(out *render.Printer, title string, set *pflag.FlagSet) {
 	for _, group := range GroupFlags(set) {
 		if group.Heading == "" {
@@ -139,7 +142,8 @@ func DescribeFlag(f *pflag.Flag, lang i18n.Lang) string {
 	return i18n.T("%s (default: %s)", f.Usage, f.DefValue).In(lang)
 }
 
-// placeholders translates the names of arguments and of the values of flags.
+// placeholders maps the upper-case placeholders in usage lines, such as FILE in "--out FILE", to their translatable
+// messages.
 var placeholders = map[string]i18n.Msg{
 	"ADDRESS":   "placeholder::ADDRESS",
 	"AMOUNT":    "placeholder::AMOUNT",
@@ -205,6 +209,7 @@ var placeholders = map[string]i18n.Msg{
 
 var upperCaseWord = regexp.MustCompile(`[A-Z]+`)
 
+// translatePlaceholders translates the known upper-case words in a usage line, such as FILE in "--out FILE".
 func translatePlaceholders(usage string) i18n.Text {
 	return i18n.Compose(func(in func(i18n.Text) string) string {
 		return upperCaseWord.ReplaceAllStringFunc(usage, func(word string) string {
@@ -216,7 +221,8 @@ func translatePlaceholders(usage string) i18n.Text {
 	})
 }
 
-// cobraErrors has a message for each error of cobra and pflag. $1, $2 and $3 stand for the groups of the pattern.
+// cobraErrors maps the English usage errors of cobra and pflag to translatable messages. In a message, $1, $2 and $3
+// stand for the pattern's capture groups.
 var cobraErrors = []struct {
 	pattern *regexp.Regexp
 	msg     i18n.Msg
@@ -240,16 +246,18 @@ var cobraErrors = []struct {
 // goDetail matches the detail that strconv and time append to an error, which means nothing to a user.
 var goDetail = regexp.MustCompile(`(?s): (strconv|time)[.:].*`)
 
-// argumentCount matches the most arguments that a command accepts, and how many it got.
+// argumentCount matches cobra's error for a wrong number of arguments. It captures the maximum number and the number
+// received.
 var argumentCount = regexp.MustCompile(`^accepts .*(\d) arg\(s\), received (\d)$`)
 
-// translateUsageError returns an error of cobra or pflag in every language. Without a translation it keeps the
-// library's own words, which may give a reason that the message lacks, except for the detail that goDetail matches.
+// translateUsageError turns a usage error from cobra or pflag into a translated message that ends with a hint, such as
+// "see --help". In English, or if no translation matches, it keeps the library's wording, which can be more specific.
+// Go's own details, such as "strconv.ParseInt: …", are removed.
 func translateUsageError(err error) i18n.Text {
 	problem := i18n.Compose(func(in func(i18n.Text) string) string {
 		for _, known := range cobraErrors {
 			translation := in(i18n.T(known.msg))
-			isTranslated := translation != string(known.msg) // English, for one, needs no translation
+			isTranslated := translation != string(known.msg) // false in English, for example
 			if isTranslated && known.pattern.MatchString(err.Error()) {
 				return known.pattern.ReplaceAllString(err.Error(), translation)
 			}

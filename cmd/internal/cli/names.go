@@ -13,8 +13,9 @@ import (
 
 // This file deals with commands and flags that were mistyped.
 
-// checkCommand refuses a command or help topic that does not exist, and suggests similar ones, if any. Cobra would
-// first complain about the flags that follow it, or print the help of its parent and succeed.
+// checkCommand returns an error, with suggestions, if args name a command or help topic that does not exist. It runs
+// before cobra, which handles a mistyped command badly: cobra complains about the flags that follow it, or prints the
+// parent's help and succeeds.
 func checkCommand(root *cobra.Command, args []string) error {
 	words := commandWords(root, args)
 	if len(words) > 0 && strings.HasPrefix(words[0], cobra.ShellCompRequestCmd) {
@@ -29,21 +30,22 @@ func checkCommand(root *cobra.Command, args []string) error {
 
 	parent, rest, err := root.Find(words)
 	if err != nil {
-		return nil // Find fails only for a root without Args, which Group sets; cobra would report the error itself
+		return nil // not expected, because Group sets Args on root; cobra would report the error itself
 	}
-	// Either no word is left over, or the command has no commands below it and the rest are its arguments.
+	// The command exists if no word is left over, or if it has no subcommands and the remaining words are its
+	// arguments.
 	if !parent.HasSubCommands() || len(rest) == 0 {
 		return nil
 	}
-	// A request for help takes no arguments, so there a word that is left over must be a mistyped command.
+	// A request for help takes no arguments, so any remaining word in it must be a mistyped command.
 	if !wantsHelp && parent.ValidateArgs(rest) == nil {
 		return nil // the words are arguments, such as the files that motcua takes without a command
 	}
 	return unknownCommandError(parent, rest[0])
 }
 
-// unknownCommandError refuses a word that names no command of parent. It suggests similar names, and the commands that
-// have the word as their verb, such as "case open" for "open".
+// unknownCommandError returns the usage error for a word that is not a subcommand of parent. It suggests similarly
+// spelled subcommands, and commands with that name one level down, such as "case open" for "open".
 func unknownCommandError(parent *cobra.Command, typed string) error {
 	isTyped := func(verb *cobra.Command) bool { return verb.Name() == typed }
 	var known, withNoun []string
@@ -58,7 +60,8 @@ func unknownCommandError(parent *cobra.Command, typed string) error {
 	return withSuggestion(message, append(withNoun, nearNames("", typed, known)...))
 }
 
-// commandWords returns the arguments that may name a command: those before the first flag that is not global.
+// commandWords returns the arguments that may name a command and its subcommands. It skips global flags and their
+// values, and stops at any other flag. For example, "--db x.db case list --open" gives "case" and "list".
 func commandWords(root *cobra.Command, args []string) (words []string) {
 	for i := 0; i < len(args); i++ {
 		if !strings.HasPrefix(args[i], "-") {
@@ -78,7 +81,8 @@ func commandWords(root *cobra.Command, args []string) (words []string) {
 	return words
 }
 
-// suggestFlag adds the flag that was probably meant to the error for an unknown one.
+// suggestFlag rewrites cobra's error for an unknown long flag so that it suggests similarly spelled flags. Other errors
+// are returned unchanged.
 func suggestFlag(cmd *cobra.Command, err error) error {
 	unknown, ok := errors.AsType[*pflag.NotExistError](err)
 	if !ok || unknown.GetSpecifiedShortnames() != "" {
@@ -96,8 +100,9 @@ func suggestFlag(cmd *cobra.Command, err error) error {
 	return withSuggestion(i18n.T("unknown flag: --%s", typed), nearNames("--", typed, known))
 }
 
-// nearNames returns the known names that are close to the typed one, have the same letters, or begin with it if it has
-// three bytes or more. Each follows the prefix.
+// nearNames returns the known names that the user may have meant to type. A name qualifies if it has a similar
+// spelling, has the same letters in another order, or starts with the typed text (of at least three bytes). The prefix,
+// such as "--", is prepended to each result.
 func nearNames(prefix, typed string, known []string) (near []string) {
 	letters := slices.Sorted(slices.Values([]rune(typed)))
 	for _, name := range known {
@@ -110,7 +115,8 @@ func nearNames(prefix, typed string, known []string) (near []string) {
 	return near
 }
 
-// withSuggestion returns a usage error that offers the names which may have been meant.
+// withSuggestion returns a usage error that ends with "did you mean" and the given names, or with "see --help" if there
+// are none.
 func withSuggestion(message i18n.Text, meant []string) error {
 	if len(meant) == 0 {
 		return BadInput("%v; see --help", message)

@@ -11,7 +11,8 @@ import (
 // Progress is a progress bar. It does nothing unless standard error is a terminal.
 type Progress struct{ bar *progressbar.ProgressBar }
 
-// Progress starts a bar with size steps, or -1 if the size is unknown.
+// Progress starts a progress bar on standard error. The size is the total number of steps, or -1 if that is unknown. If
+// standard error is not a terminal, nothing is shown.
 func (a *App) Progress(size int64, description string, extra ...progressbar.Option) Progress {
 	if !isTerminal(a.Err) {
 		return Progress{}
@@ -26,8 +27,9 @@ func (a *App) Progress(size int64, description string, extra ...progressbar.Opti
 	return Progress{progressbar.NewOptions64(size, options...)}
 }
 
-// ProgressOrLines starts a bar with size steps on a terminal. Elsewhere, as in the output pane of an editor, it prints
-// a line at the start and after each of the first three quarters. It returns the bar's Set and Done.
+// ProgressOrLines shows the progress of a task with size steps, even if standard error is not a terminal. On a terminal
+// it draws a bar. Elsewhere it prints a line at 0, 25, 50 and 75%. Call set with the number of steps completed, and
+// done at the end.
 func (a *App) ProgressOrLines(size int, description string) (set func(n int), done func()) {
 	if isTerminal(a.Err) {
 		bar := a.Progress(int64(size), description)

@@ -10,8 +10,8 @@ import (
 // redacted replaces a password in output.
 const redacted = "xxxxx"
 
-// Redact returns db with the passwords that it finds there hidden. A malformed address is hidden whole, because its
-// password cannot be located.
+// Redact returns a database's URL or file name in a form that is safe to print, with any passwords replaced by "xxxxx".
+// A malformed address is hidden entirely, because its password cannot be located.
 func Redact(db string) string {
 	if isMalformedAddress(db) {
 		return "…"
@@ -27,7 +27,7 @@ func Redact(db string) string {
 
 	query, err := url.ParseQuery(address.RawQuery)
 	if err != nil {
-		return "postgres://…" // query lacks the malformed parameter, which may be a password
+		return "postgres://…" // the parameter that could not be parsed may be a password
 	}
 
 	// URL.Redacted hides only the password before the host, and not parameters such as password and sslpassword.
@@ -40,9 +40,9 @@ func Redact(db string) string {
 	return address.Redacted()
 }
 
-// RedactError wraps err so that its message does not contain the password of db. It returns err unchanged unless db is
-// a PostgreSQL address. If the address cannot be parsed, its password is unknown, so only exact copies of the whole
-// address are hidden.
+// RedactError wraps err so that its message does not reveal the password in the PostgreSQL URL db. It returns err
+// unchanged if db is not such a URL. If the URL cannot be parsed, the password is unknown, so only exact copies of the
+// whole URL are hidden.
 func RedactError(db string, err error) error {
 	if !IsPostgres(db) {
 		return err
@@ -54,7 +54,7 @@ func RedactError(db string, err error) error {
 		return &redactedError{text, err}
 	}
 
-	// A driver may quote a password apart from its address, and also takes one from the environment.
+	// The driver's message may quote a password on its own, including one from the environment.
 	password, _ := address.User.Password()
 	query := address.Query()
 	secrets := []string{password, query.Get("password"), query.Get("sslpassword"), os.Getenv("PGPASSWORD")}
@@ -79,7 +79,8 @@ var (
 	passwordInQuery   = regexp.MustCompile(`(?i)(password=)[^\s"'&]+`)
 )
 
-// scrubPasswords removes the passwords of addresses from a message, because a user may type an address in any argument.
+// scrubPasswords hides the passwords of any PostgreSQL URLs and "password=" parameters in text. Every error message
+// needs this, because a user may type a URL in any argument, and errors quote arguments.
 func scrubPasswords(text string) string {
 	text = passwordInAddress.ReplaceAllString(text, "${1}"+redacted+"@")
 	return passwordInQuery.ReplaceAllString(text, "${1}"+redacted)

@@ -15,9 +15,10 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Setting is the value of a flag, and where that came from.
+// Setting describes the value of a flag for display, and its source: the command line, the environment, a file or the
+// default.
 type Setting struct {
-	Name, Value string // Value has no passwords
+	Name, Value string // passwords in Value are hidden
 	Source      i18n.Text
 }
 
@@ -25,7 +26,8 @@ var sourceDefault = i18n.T("default")
 
 const secretAnnotation = "secret"
 
-// MarkSecret marks a flag whose value must never be printed.
+// MarkSecret marks a flag as secret, so that its value is hidden in the settings that [App.LoadSettings] returns for
+// printing.
 func MarkSecret(f *pflag.Flag) { f.Annotations[secretAnnotation] = []string{"true"} }
 
 // envName returns the environment variable of a flag, such as MOTCUA_PUBLIC_URL for --public-url.
@@ -33,10 +35,12 @@ func envName(flag string) string {
 	return "MOTCUA_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 
-// LoadSettings sets the flags that are not on the command line from the environment, or else from a YAML file with the
-// same names; file may be "". It returns all settings, sorted by name. The error lists every fault, including those
-// that check returns. But an unreadable or malformed file, or a faulty address of attachments, is reported alone,
-// without settings.
+// LoadSettings fills in the flags of cmd that were not given on the command line. For --public-url, for example, it
+// tries the variable MOTCUA_PUBLIC_URL, and then the key public-url in the YAML file. Pass "" if there is no file.
+// Finally it calls the check function, which returns any further problems with the values.
+//
+// It returns all settings, sorted by name, and an error that lists every problem found. It returns no settings if the
+// file cannot be read. It also returns none if --attachments is invalid, because that value may contain a secret key.
 func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.Text) ([]Setting, error) {
 	inFile, err := readSettings(file)
 	if err != nil {
@@ -52,7 +56,7 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 		}
 
 		value, source := a.findSetting(flag, file, inFile)
-		delete(inFile, flag.Name) // the names that remain are unknown
+		delete(inFile, flag.Name) // whatever remains in the map is an unknown setting
 		// Without a value, the flag keeps its default, or what the command line gave it.
 		if value != "" {
 			// The library's error is dropped, because it quotes the value, which may be a secret.
@@ -66,7 +70,8 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 		diags = append(diags, unknownSetting(file, name, all))
 	}
 
-	// A faulty address of attachments may hold a key, so the settings must not be printed.
+	// Return no settings if the URL for attachments is invalid, because it may contain a secret key that must not be
+	// printed.
 	if _, err := a.Attachments(a.DB); err != nil {
 		return nil, err
 	}
@@ -78,13 +83,15 @@ func (a *App) LoadSettings(cmd *cobra.Command, file string, check func() []i18n.
 	return all, nil
 }
 
-// findSetting says where the value of a flag comes from. It returns the value too, unless the flag has it already.
+// findSetting looks up a flag's value, and describes where it came from. The command line has priority, then the
+// environment, then the settings file, whose contents are passed as inFile. The value is "" if the flag needs no
+// change, because it was given on the command line or keeps its default.
 func (a *App) findSetting(flag *pflag.Flag, file string, inFile map[string]string) (value string, source i18n.Text) {
 	if flag.Changed {
 		return "", i18n.T("command line")
 	}
 
-	// MOTCUA_LANG has been read already. It may name a locale, which --lang would refuse.
+	// Skip MOTCUA_LANG, which has been read already. It may name a locale, such as en_GB, which --lang would reject.
 	variable := envName(flag.Name)
 	if value := a.Getenv(variable); value != "" && flag.Name != "lang" {
 		return value, i18n.T("environment, %s", variable)
@@ -106,8 +113,8 @@ func unknownSetting(file, name string, all []Setting) i18n.Text {
 	return t
 }
 
-// readSettings returns the values in a YAML file by name, or none for "". The error for a malformed file names the
-// line, if that is known, and quotes nothing from the file.
+// readSettings reads a YAML file of flag names and values. It returns an empty map if file is "". A syntax error gives
+// at most the line number, because quoting the file could reveal a password.
 func readSettings(file string) (map[string]string, error) {
 	settings := map[string]string{}
 	if file == "" {
@@ -143,7 +150,8 @@ func printableValue(f *pflag.Flag) string {
 	}
 }
 
-// PrintSettings prints a heading and one line for each setting that was given a value, or nothing if none was.
+// PrintSettings prints a table of the settings that the user has set, with their values and sources. It prints nothing
+// if all settings have their defaults.
 func (a *App) PrintSettings(w io.Writer, all []Setting) {
 	isUnset := func(s Setting) bool { return s.Value == "" || s.Source == sourceDefault }
 	given := slices.DeleteFunc(slices.Clone(all), isUnset)

@@ -9,8 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// Analysis accumulates the figures of the cases added to it. It is not safe for
-// concurrent use.
+// Analysis computes statistics about the cases in an event log, such as how long they take and how often they pass
+// between units. Add cases with [Analysis.AddAll] or [Analysis.Add], and then call [Analysis.Figures]. It is not safe
+// for concurrent use.
 type Analysis struct {
 	o        AnalysisOptions
 	f        Figures
@@ -23,7 +24,7 @@ type Analysis struct {
 	margin   sample
 }
 
-// NewAnalysis returns an empty analysis.
+// NewAnalysis returns an analysis with the given options, to which no cases have been added yet.
 func NewAnalysis(o AnalysisOptions) *Analysis {
 	o.setDefaults()
 	a := &Analysis{o: o, repeats: newRepeats()}
@@ -43,8 +44,8 @@ func NewAnalysis(o AnalysisOptions) *Analysis {
 	return a
 }
 
-// traceID returns the id of a case or, if the log gives none, its position among all
-// cases, from 0.
+// traceID returns the ID of the case that the trace records. If the log gives no ID, it returns the trace's position in
+// the log, counted from 0.
 func traceID(t *Trace) string {
 	if id, ok := lastText(t.Attrs, "concept:name"); ok {
 		return id
@@ -52,9 +53,11 @@ func traceID(t *Trace) string {
 	return strconv.Itoa(t.Index)
 }
 
-// Add counts one case, unless AnalysisOptions.Only names another, and does not keep the trace. An activity that starts
-// after its completion gives an [*Error]. Other errors come from AnalysisOptions.Row and AnalysisOptions.Finding, or
-// from building a history for the latter.
+// Add adds one case, given as the trace of its events, to the statistics. It skips the case if AnalysisOptions.Only
+// names a different one. The caller may reuse the trace afterwards.
+//
+// Add returns an [*Error] if an activity starts after its own completion. It also returns any error from detecting
+// findings, or from the callbacks AnalysisOptions.Row and AnalysisOptions.Finding.
 func (a *Analysis) Add(trace *Trace) error {
 	id := traceID(trace)
 	if a.o.Only != nil && *a.o.Only != id {
@@ -76,7 +79,8 @@ func (a *Analysis) Add(trace *Trace) error {
 	a.countTimes(trace)
 	a.repeats.add(a.line.events, a.o.Repeats)
 
-	// Listing the events of every case would hold the whole log in memory, so only a case that was asked for has them.
+	// List the events only for a single requested case, because listing them for all cases would keep the whole log in
+	// memory.
 	var detail *CaseDetail
 	if a.o.Only != nil {
 		detail = a.line.detail(id)
@@ -91,7 +95,7 @@ func (a *Analysis) Add(trace *Trace) error {
 			return err
 		}
 	}
-	// The table of cases is about units, so the rows of persons are not passed on.
+	// The Row callback is only for units, so discard the rows for persons.
 	for _, counter := range a.actors {
 		counter.add(trace, id, a.line.events, detail)
 	}
@@ -108,7 +112,8 @@ func (a *Analysis) Add(trace *Trace) error {
 	return nil
 }
 
-// countEvents adds the current case and its events to the totals.
+// countEvents adds the current case to the log's counts of cases and events. The case's parsed events must be in
+// a.line.
 func (a *Analysis) countEvents() {
 	a.f.Cases++
 	a.f.Events += len(a.line.events)
@@ -122,8 +127,9 @@ func (a *Analysis) countEvents() {
 	}
 }
 
-// countTimes adds the current case to the figures about time: its duration, its longest gap, its ties, its events
-// outside the calendar and its deadline. A case without a timed event adds nothing.
+// countTimes adds the current case, whose parsed events are in a.line, to the statistics about time. It records the
+// case's duration, its longest gap between events, and whether it met its deadline. It also counts events with equal
+// timestamps (ties), and events outside the calendar's range. A case with no timestamps adds nothing.
 func (a *Analysis) countTimes(trace *Trace) {
 	var timed, ties int
 	var first, last, widestGap int64
@@ -148,7 +154,8 @@ func (a *Analysis) countTimes(trace *Trace) {
 		if gap == 0 { // the times do not say which of the two events came first
 			ties++
 		}
-		// In file order every gap may be negative, so the first one counts whatever its size.
+		// If the events are kept in file order, all gaps may be negative, so always start from the first gap rather
+		// than from 0.
 		if isFirstGap := timed == 2; isFirstGap || gap > widestGap {
 			widestGap = gap
 		}
@@ -169,7 +176,7 @@ func (a *Analysis) countTimes(trace *Trace) {
 	// A case has no due date if no deadline was asked for, or if its attribute is missing or unreadable.
 	if due, ok := a.line.due(trace, &a.o); ok {
 		a.f.Due.Cases++
-		end := a.line.end() // in file order, last need not be the latest instant
+		end := a.line.end() // in file order, the last event need not be the latest
 		if end > due {
 			a.f.Due.Late++
 		}
@@ -177,8 +184,10 @@ func (a *Analysis) countTimes(trace *Trace) {
 	}
 }
 
-// Figures returns the figures of the cases added so far, labelled with the name of the log. Unit perspectives named in
-// except are left out, for a caller that learns only at the end of the log that it lacks their attribute.
+// Figures returns the statistics of the cases added so far, under the given display name for the log.
+//
+// The result has one set of handover statistics for each rule in AnalysisOptions.Units, except for any rules named in
+// the remaining arguments. A caller can thus drop a rule that turns out to read an attribute which the log lacks.
 func (a *Analysis) Figures(log string, except ...string) *Figures {
 	figures := a.f
 	figures.Log = log
@@ -186,7 +195,7 @@ func (a *Analysis) Figures(log string, except ...string) *Figures {
 	figures.Duration = a.duration.summary(day)
 	figures.Idle = a.idle.summary(day)
 	if figures.Due != nil { // nil unless AnalysisOptions.Deadline is set
-		due := *figures.Due // a copy, because Add goes on counting in the original
+		due := *figures.Due // copy it, because later calls of Add update the original
 		due.Margin = a.margin.summary(day)
 		figures.Due = &due
 	}
@@ -200,56 +209,59 @@ func (a *Analysis) Figures(log string, except ...string) *Figures {
 	return &figures
 }
 
-// MissingPolicy says how an event without a unit affects the visits of its case.
+// MissingPolicy says how to count handovers between units when an event does not name its unit.
 type MissingPolicy uint8
 
-// The policies. SkipMissing is the default.
+// The ways of handling an event that does not name its unit. SkipMissing is the default.
 const (
-	SkipMissing    MissingPolicy = iota // ignore the event; the visit continues
-	BreakAtMissing                      // end the sequence, so that nothing spans the event
+	SkipMissing    MissingPolicy = iota // ignore the event, so the case stays with the previous unit
+	BreakAtMissing                      // break the sequence, so that no handover or return spans the event
 	MissingAsUnit                       // treat all such events as one more unit, with an empty name
 )
 
-// AnalysisOptions configure an analysis. Each rule in Units and Actors gives one Perspective;
-// the zero value has none.
+// AnalysisOptions configures an [Analysis]. Each rule in Units and Actors says how to tell who handled an event, and
+// produces one [Perspective], a set of statistics about handovers. Without rules, only the statistics for the whole log
+// are computed.
 type AnalysisOptions struct {
 	Units    []UnitRule
 	Actors   []UnitRule // like Units, but for persons and reported separately
-	Activity []string   // attributes, joined by "+"; default concept:name
-	Instant  string     // attribute; default time:timestamp
+	Activity []string   // the attributes whose values, joined by "+", name the activity; default concept:name
+	Instant  string     // the attribute with the event's time; default time:timestamp
 	// Start, if set, is the attribute with the time at which an activity began. An event that has it counts as two
 	// events, a start and a completion.
 	Start string
-	// Lifecycle is the attribute with the transition. The default is lifecycle:transition.
+	// Lifecycle is the attribute with the event's lifecycle transition, such as "start" or "complete". The default is
+	// lifecycle:transition.
 	Lifecycle string
-	// Transitions, in lower case, selects the events that count. The others are left out of
-	// every figure. If empty, all count.
+	// Transitions lists, in lower case, the lifecycle transitions to analyse. Events with any other transition are left
+	// out of all statistics. If it is empty, all events count.
 	Transitions []string
-	// Repeats, if set, counts repetition only on events with this transition, ignoring case.
-	// It affects no other figure.
+	// Repeats, if set, is the only lifecycle transition that counts when looking for repeated activities. The
+	// comparison ignores case.
 	Repeats   string
 	Missing   MissingPolicy
 	FileOrder bool // do not sort events by time; durations may be negative
 	// Calendar, if set, adds working time to the figures.
 	Calendar *calendar.Calendar
-	Local    calendar.Zone // for times without an offset
-	Deadline string        // the attribute with the due date; "case:" selects one of the case
-	Only     *string       // if set, the only case to analyse, in detail
-	// Row, if set, is called for each case and each rule; r is the rule's index in Units.
+	Local    calendar.Zone // the time zone of timestamps that have no offset
+	Deadline string        // the attribute with the due date; the prefix "case:" selects an attribute of the case
+	Only     *string       // if set, the ID of the only case to analyse, whose events are then listed
+	// Row, if set, receives the statistics of each case under each rule; r is the rule's index in Units.
 	Row func(r int, row CaseRow) error
-	// Finding, if set, is called with what the Indicators find in each case, ordered by rule
-	// of Units, then by when it became true. It requires a Calendar.
+	// Finding, if set, is called for each problem that the Indicators detect in a case. The calls are ordered by rule
+	// in Units, and then by when each problem became detectable. It requires a Calendar.
 	Finding    func(Finding) error
 	Indicators *finding.IndicatorSet
 }
 
-// AttributeRule returns the rule that takes the unit from one attribute as it is.
+// AttributeRule returns a rule that takes an event's unit directly from the attribute with the given key, such as
+// "org:group".
 func AttributeRule(key string) UnitRule {
 	return UnitRule{Name: key, From: []string{key}}
 }
 
-// Attributes returns the event attributes that the options need. A reader may skip all
-// others.
+// Attributes returns the sorted keys of the event attributes that the analysis reads, so that a log reader can skip all
+// others. It also fills in the default values of o.
 func (o *AnalysisOptions) Attributes() []string {
 	o.setDefaults()
 	keys := append([]string{o.Instant, o.Lifecycle}, o.Activity...)
@@ -274,7 +286,8 @@ func (o *AnalysisOptions) setDefaults() {
 	o.Lifecycle = cmp.Or(o.Lifecycle, "lifecycle:transition")
 }
 
-// perspectives returns the figures of all counters except the named ones.
+// perspectives returns the statistics that each counter has collected about cases passing between units. Each counter
+// uses one named [UnitRule] to tell an event's unit. The except slice lists the names of rules to leave out.
 func perspectives(counters []*unitCounter, except []string) Perspectives {
 	var units Perspectives
 	for _, r := range counters {
@@ -285,8 +298,8 @@ func perspectives(counters []*unitCounter, except []string) Perspectives {
 	return units
 }
 
-// repeats counts rework: the cases in which an activity occurs again. It remembers only
-// activities that do.
+// repeats counts rework: cases in which the same activity occurs more than once. Activities that are never repeated are
+// not stored.
 type repeats struct {
 	cases    int
 	repeated map[string]int // by activity: cases in which it occurs at least twice
@@ -297,17 +310,17 @@ type repeats struct {
 
 func newRepeats() repeats { return repeats{repeated: map[string]int{}, looped: map[string]int{}} }
 
-// add counts one case, given its events in order. If transition is set, other events are
-// removed before neighbours are compared. An event without an activity repeats nothing
-// but separates its neighbours.
+// add counts the repeated activities of one case, whose events must be in order. If transition is not "", only events
+// with that lifecycle transition (such as "complete") are considered. An event without an activity is never a repeat,
+// but it keeps its two neighbours from counting as back to back.
 func (r *repeats) add(events []timedEvent, transition string) {
 	r.names = r.names[:0]
 	r.loops = r.loops[:0]
 	previous := ""
 	for i := range events {
 		event := &events[i]
-		// A start that was read from a start column has its completion in the list too. Counting both would make every
-		// such activity a repeat.
+		// Skip the starts that addStarts inserted. Each has its completion in the list too, so every such activity
+		// would count as a repeat.
 		if event.isStart || !event.is(transition) {
 			continue
 		}
@@ -342,7 +355,8 @@ func (r *repeats) add(events []timedEvent, transition string) {
 	}
 }
 
-// sortedByCases lists the counts in descending order, then by activity.
+// sortedByCases converts a map from activities to numbers of cases into a list, with the largest number first. Ties are
+// sorted by activity.
 func sortedByCases(counts map[string]int) []ActivityCases {
 	list := make([]ActivityCases, 0, len(counts))
 	for name, n := range counts {

@@ -5,15 +5,15 @@ import (
 	"slices"
 )
 
-// sampleEvents is how many events [Analysis.AddAll] reads ahead to find the direction of a log. It bounds the memory
-// that this takes, because a log is read only once.
+// sampleEvents is roughly how many events [Analysis.AddAll] buffers to detect whether a log lists the newest event
+// first. They must be buffered because a log is read only once.
 const sampleEvents = 10_000
 
-// AddAll adds the cases of a whole log. It stops at the first error, which comes from traces or from [Analysis.Add].
+// AddAll adds all cases of a log to the statistics. It stops at the first error from traces or from [Analysis.Add].
 //
-// Unlike Add, it recognises a log that lists the newest event first, and then takes events with the same time in
-// reverse file order. The direction is decided once, from the first cases, because a case whose events all have the
-// same date does not show it.
+// Unlike Add, it detects a log that lists the newest event first, and then reverses each case, so that events with
+// equal timestamps are in the right order. It detects this once, from a sample of the first cases, because a single
+// case may have only equal timestamps.
 func (a *Analysis) AddAll(traces iter.Seq2[*Trace, error]) error {
 	var sample []*Trace
 	events := 0
@@ -44,7 +44,8 @@ func (a *Analysis) AddAll(traces iter.Seq2[*Trace, error]) error {
 	return a.addSample(sample)
 }
 
-// addSample decides the direction of the log from its first cases, and adds those cases.
+// addSample uses the first cases of a log to detect whether the log lists the newest event first, and then adds those
+// cases to the statistics.
 func (a *Analysis) addSample(sample []*Trace) error {
 	a.f.IsNewestFirst = !a.o.FileOrder && isNewestFirst(sample, &a.o)
 	for _, trace := range sample {
@@ -55,8 +56,9 @@ func (a *Analysis) addSample(sample []*Trace) error {
 	return nil
 }
 
-// isNewestFirst reports whether time runs backwards within the traces. Real logs have a few events out of order, so it
-// is enough that three quarters of the changes of time between consecutive events go back.
+// isNewestFirst reports whether the traces list their events from newest to oldest. Real logs have a few events out of
+// order, so it is enough that three quarters of consecutive pairs go back in time. Pairs with equal timestamps are
+// ignored.
 func isNewestFirst(traces []*Trace, opts *AnalysisOptions) bool {
 	var line timeline
 	var forwards, backwards int

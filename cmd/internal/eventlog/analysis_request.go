@@ -14,17 +14,18 @@ import (
 // defaultUnitKey is the attribute that names the unit if neither the user nor the mapping file names one.
 const defaultUnitKey = "org:group"
 
-// AnalysisRequest is an analysis as the user of `motcua eventlog analyse` asks for it: a mapping file, and flags that
-// override it. Unlike an [Analysis], it checks that the log has the attributes that the user named.
+// AnalysisRequest holds the inputs of the command `motcua eventlog analyse`: an optional mapping file, which says how
+// to read the log's attributes, and flags that override that file. Call [AnalysisRequest.Analyse] to run it.
 type AnalysisRequest struct {
-	// AnalysisOptions needs a Calendar. Its zone replaces Local, and the fields below replace the attributes and rules.
+	// AnalysisOptions holds the remaining options. Its Calendar must be set, and supplies the time zone. Its attribute
+	// names and unit rules are ignored in favour of the mapping file and the fields below.
 	AnalysisOptions
 	File    string   // the name of the log, for display
 	Mapping *Mapping // nil if there is no mapping file
-	Top     int      // see AnalysisPage.Top
+	Top     int      // the maximum number of items to print in each list
 
-	// UnitNames are rules of the mapping file or, failing that, attribute keys. Empty means all rules of the mapping
-	// file, or org:group if it has none.
+	// UnitNames says how to find an event's unit. Each element is the name of a rule in the mapping file or, failing
+	// that, an attribute key. Empty means all rules of the mapping file, or the attribute org:group if there are none.
 	UnitNames             []string
 	ActorKey, ActivityKey string
 	CaseColumn            string
@@ -33,7 +34,12 @@ type AnalysisRequest struct {
 	Dates                 *DateOrder
 }
 
-// UnitRules returns the rules by which units are read, without duplicates.
+// UnitRules returns the rules that tell which unit handled each event. The user chooses them by name, in r.UnitNames. A
+// name selects a rule from the mapping file, which describes the log's attributes. If there is no such rule, the name
+// is taken as the attribute that holds the unit.
+//
+// If the user gave no names, UnitRules returns all rules of the mapping file. If there are none, it uses the standard
+// attribute org:group.
 func (r *AnalysisRequest) UnitRules() []UnitRule {
 	var mapped, rules []UnitRule
 	if r.Mapping != nil {
@@ -42,7 +48,7 @@ func (r *AnalysisRequest) UnitRules() []UnitRule {
 	for _, name := range r.UnitNames {
 		hasName := func(rule UnitRule) bool { return rule.Name == name }
 		if slices.ContainsFunc(rules, hasName) {
-			continue // perspectives are keyed by name in JSON, so a name that was given twice counts once
+			continue // skip a repeated name, because the JSON output uses the names as keys
 		}
 		if i := slices.IndexFunc(mapped, hasName); i >= 0 {
 			rules = append(rules, mapped[i])
@@ -59,7 +65,8 @@ func (r *AnalysisRequest) UnitRules() []UnitRule {
 	return []UnitRule{AttributeRule(defaultUnitKey)}
 }
 
-// options merges the mapping file and the flags.
+// options returns the options for the analysis, combining the mapping file with the command-line flags. The flags take
+// precedence.
 func (r *AnalysisRequest) options() AnalysisOptions {
 	mapping := cmp.Or(r.Mapping, &Mapping{})
 	opts := r.AnalysisOptions
@@ -68,7 +75,8 @@ func (r *AnalysisRequest) options() AnalysisOptions {
 	opts.Lifecycle = mapping.Lifecycle
 	opts.Transitions = mapping.Transitions
 	opts.Deadline = mapping.Deadline
-	opts.Local = opts.Calendar.Zone() // Mapping.LoadCalendar has applied the mapping's offset
+	// The calendar already has the mapping file's UTC offset; see Mapping.LoadCalendar.
+	opts.Local = opts.Calendar.Zone()
 
 	// A flag overrides the mapping file.
 	opts.Start = cmp.Or(r.StartColumn, mapping.Start)
@@ -87,15 +95,16 @@ func (r *AnalysisRequest) options() AnalysisOptions {
 	return opts
 }
 
-// readOptions returns the options with which to open the log.
+// readOptions returns the options for [Open]: which attributes to load, and which columns hold the case and the times.
+// Command-line flags take precedence over the mapping file.
 func (r *AnalysisRequest) readOptions() Options {
 	o, m := r.options(), cmp.Or(r.Mapping, &Mapping{})
 	read := Options{
 		Only: o.Attributes(), Start: o.Start, Deadline: o.Deadline,
 		Case: cmp.Or(r.CaseColumn, m.Case), Dates: cmp.Or(r.Dates, m.Dates),
 	}
-	// The reader refuses a CSV file that lacks a time column named here. A mapping has time:timestamp by default, so
-	// that name is not passed on.
+	// Do not pass on time:timestamp, which is merely the mapping's default, because the reader rejects a CSV file that
+	// lacks the column named here.
 	if r.TimeColumn != nil {
 		read.Instant = *r.TimeColumn
 	} else if m.Instant != "time:timestamp" {
@@ -104,8 +113,8 @@ func (r *AnalysisRequest) readOptions() Options {
 	return read
 }
 
-// Analyse reads a whole log in any format. Among other things, it checks the attributes that the user named. It also
-// fails if the log lacks the case that was asked for, or if most of its times are unreadable.
+// Analyse reads a whole event log in XES, CSV or OCEL format, and returns its statistics. It returns an error if the
+// log lacks an attribute or a case that the user named, or if most of its timestamps cannot be parsed.
 func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	log, format, err := Open(in, r.File, r.readOptions())
 	if err != nil {
@@ -127,8 +136,8 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 		return AnalysisPage{}, err
 	}
 
-	// The keys of a log are known only once all of it has been read. The default unit key may be
-	// missing, since the user did not ask for it; its empty perspective is then left out.
+	// The log's attribute keys are known only now that all of it has been read. The default unit attribute may be
+	// missing, because the user did not ask for it. Its empty statistics are then left out.
 	if err := r.checkKeys(&opts, log, format); err != nil {
 		return AnalysisPage{}, err
 	}
@@ -141,8 +150,8 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 	figures := analysis.Figures(r.File, dropped...)
 	figures.Orphans = log.Orphans()
 	figures.Dates = log.Dates()
-	// A few unreadable times are flaws of the data, and count as missing. If most are, the format was misread, and
-	// the figures about time would mislead.
+	// A few unreadable timestamps are flaws in the data, and count as missing. If most are unreadable, the date format
+	// is wrong, and the statistics would mislead.
 	if figures.Times.Unreadable > figures.Times.Read {
 		example := figures.Times.First.Text()
 		return AnalysisPage{}, i18n.NewError("%v; for CSV, set the date format with --time-format, such as dd/mm/yyyy", example)
@@ -158,14 +167,16 @@ func (r *AnalysisRequest) Analyse(in io.Reader) (AnalysisPage, error) {
 		FileOrder: opts.FileOrder,
 		Assumed:   opts.Local,
 	}
-	// If no start column was named, a column of times that was not read may be one, so the page lists such columns.
+	// List the unused columns of timestamps, because the user may want to name one of them as the start column.
 	if file, isCSV := log.(*csvReader); isCSV && opts.Start == "" {
 		page.UnusedTimes = file.unusedTimes()
 	}
 	return page, nil
 }
 
-// DrawThread draws the path of the case r.Only through the units of the first rule. p is the result of Analyse.
+// DrawThread returns an SVG timeline that shows how one case passed between units. The request must name the case in
+// r.Only, and the page must be the result of [AnalysisRequest.Analyse]. If the request has several rules for telling an
+// event's unit, the first is used.
 func (r *AnalysisRequest) DrawThread(p AnalysisPage, lang i18n.Lang) (svg string, err error) {
 	path := p.Details[0].Thread(r.UnitRules()[0].Name, r.Calendar, lang)
 	if len(path.Segments) == 0 {
@@ -174,17 +185,20 @@ func (r *AnalysisRequest) DrawThread(p AnalysisPage, lang i18n.Lang) (svg string
 	return render.Timeline(&path, r.Calendar, render.WideTimeline, lang), nil
 }
 
-// isDefault reports whether a rule is org:group and the user did not ask for it, so that the log may lack it.
+// isDefault reports whether the rule is org:group and the user named no units. It is not an error if the log lacks that
+// attribute.
 func (r *AnalysisRequest) isDefault(rule UnitRule) bool {
 	return len(r.UnitNames) == 0 && rule.Name == defaultUnitKey
 }
 
-// checkKeys refuses a log in which no event has an attribute that a flag, a unit rule or the deadline names. A unit
-// rule needs only one of its attributes, and the default rule needs none.
+// checkKeys returns an error if the user named an attribute that no event in the log has, which is probably a typing
+// mistake. The error lists the attributes that the log does have. For a unit rule with several attributes, one is
+// enough. Call checkKeys only after the whole log has been read.
 func (r *AnalysisRequest) checkKeys(opts *AnalysisOptions, log Log, format Format) error {
 	has := func(key string) bool {
-		// A mapping file may name attributes of the case, and a Log tracks only those of events, so such a key is taken
-		// on trust. Without a mapping file it is checked like any other, and passes if a CSV column has that name.
+		// A mapping file may name attributes of the case, with the prefix "case:". Accept these unchecked, because a
+		// Log tracks only the attributes of events. Without a mapping file, such a key must be the name of a CSV
+		// column.
 		isCaseAttribute := r.Mapping != nil && strings.HasPrefix(key, "case:")
 		return isCaseAttribute || log.Has(key)
 	}
@@ -202,8 +216,8 @@ func (r *AnalysisRequest) checkKeys(opts *AnalysisOptions, log Log, format Forma
 		}
 	}
 
-	// A CSV file needs its times, since without them any order of events would be made up, unless the user asked for
-	// the file's order. A column that a flag names has been checked above.
+	// Require a time column in a CSV file, because the order of events is otherwise unknown, unless the user asked for
+	// file order. A column named by a flag was checked above.
 	needsDefaultTimeColumn := format == CSV && timeColumn == "" && !opts.FileOrder
 	if needsDefaultTimeColumn && !has(opts.Instant) {
 		unknown = append(unknown, opts.Instant)

@@ -12,25 +12,27 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// AnalysisPage presents the figures of a log as text.
+// AnalysisPage holds the statistics of an event log, and the settings needed to print them as a text report.
 type AnalysisPage struct {
 	*Figures
-	Top       int           `json:"-"` // the most lines of a list
-	Missing   MissingPolicy `json:"-"` // as in AnalysisOptions
+	Top       int           `json:"-"` // the maximum number of items to print in each list
+	Missing   MissingPolicy `json:"-"` // how events without a unit were handled
 	FileOrder bool          `json:"-"`
-	// Assumed is the zone of times without an offset, which is the calendar's.
+	// Assumed is the time zone that was assumed for timestamps without an offset. It is the calendar's zone.
 	Assumed calendar.Zone `json:"-"`
-	// UnusedTimes are the CSV columns that hold only times and were not read. It is empty if starts were read.
+	// UnusedTimes lists the CSV columns that contain only timestamps but were not used. One of them may say when each
+	// activity began. The list is empty if the user has already named such a column.
 	UnusedTimes []string `json:"-"`
 }
 
-// figuresPrinter writes figures in one language.
+// figuresPrinter builds the text of an [AnalysisPage] in one language.
 type figuresPrinter struct {
 	*render.Printer
 	AnalysisPage
 }
 
-// Text describes the whole log, then each perspective, and then the case that was asked for, if any.
+// Text returns the report in the given language. It starts with the statistics of the whole log, followed by the
+// handovers between units and between people. If a single case was requested, its events come last.
 func (p AnalysisPage) Text(lang i18n.Lang) string {
 	out := &figuresPrinter{Printer: render.NewPrinter(lang), AnalysisPage: p}
 	out.log()
@@ -42,7 +44,7 @@ func (p AnalysisPage) Text(lang i18n.Lang) string {
 	for _, actors := range p.Actors {
 		out.perspective(out.Tr("People"), actors)
 	}
-	if len(p.Units) == 0 { // Analyse drops the default perspective if the log lacks its attribute
+	if len(p.Units) == 0 { // Analyse drops the default unit rule if the log lacks its attribute
 		out.Line("\n%s", out.Tr("The log has no org:group; use --unit KEY to see how cases move between units."))
 	}
 
@@ -68,7 +70,8 @@ func (t *figuresPrinter) log() {
 	}
 }
 
-// caveats prints what the log lacks, what was left out of the figures, and what had to be assumed.
+// caveats prints notes on the quality of the log's data: what is missing, what was left out of the statistics, and what
+// had to be assumed.
 func (t *figuresPrinter) caveats() {
 	figures := t.Figures
 	note := func(n int, msg i18n.Msg, args ...any) {
@@ -106,7 +109,8 @@ func (t *figuresPrinter) caveats() {
 	}
 }
 
-// summary prints a sample with its values divided by per.
+// summary prints one line with the median, percentiles, maximum and mean of a sample. Each value is divided by per; for
+// example, 3600 converts seconds to hours.
 func (t *figuresPrinter) summary(name string, s SampleSummary, per float64) {
 	if s.N == 0 {
 		t.Line("%s: %s", name, t.Tr("nothing to measure"))
@@ -118,7 +122,8 @@ func (t *figuresPrinter) summary(name string, s SampleSummary, per float64) {
 		t.Tr("longest"), v(s.Max), t.Tr("mean"), v(s.Mean), s.N)
 }
 
-// number formats with two decimals, or with none from 100 up.
+// number formats f with the language's decimal separator. It uses two decimal places, or none if the magnitude of f is
+// at least 100.
 func (t *figuresPrinter) number(f float64) string {
 	s := fmt.Sprintf("%.2f", f)
 	if f >= 100 || f <= -100 {
@@ -127,6 +132,7 @@ func (t *figuresPrinter) number(f float64) string {
 	return strings.Replace(s, ".", t.Tr("number::."), 1)
 }
 
+// repetition prints how many cases repeated an activity, and the activities that most cases repeated.
 func (t *figuresPrinter) repetition() {
 	f := t.Figures
 	t.Line("%s: %s (%s)", t.Tr("Repeated activities"),
@@ -141,7 +147,6 @@ func (t *figuresPrinter) repetition() {
 	})
 }
 
-// textIf returns text if the condition holds, and otherwise "".
 func textIf(holds bool, text string) string {
 	if holds {
 		return text
@@ -149,7 +154,7 @@ func textIf(holds bool, text string) string {
 	return ""
 }
 
-// printTop prints the first t.Top items of a list, then how many were left out.
+// printTop calls printItem for the first t.Top items of the list. If there are more, it prints how many were left out.
 func printTop[T any](t *figuresPrinter, list []T, printItem func(T)) {
 	for i, item := range list {
 		if i == t.Top {
@@ -160,7 +165,8 @@ func printTop[T any](t *figuresPrinter, list []T, printItem func(T)) {
 	}
 }
 
-// perspective prints how cases moved between the units of one rule, and how long the units held them.
+// perspective prints one section of the report: how often cases were handed over between units (or people), how often
+// they came back, and how long they were held.
 func (t *figuresPrinter) perspective(heading string, stats *Perspective) {
 	allCases := 0
 	for _, n := range stats.PerCase {
@@ -216,10 +222,11 @@ func (t *figuresPrinter) name(unit string) string {
 	return unit
 }
 
-// barWidth is the length of the longest bar.
+// barWidth is the length of a histogram's longest bar, in characters.
 const barWidth = 30
 
-// histogram draws a bar chart. The first t.Top keys, and at least one, get a bar each. The rest share one.
+// histogram prints counts as a text bar chart, in ascending order of key. The first t.Top keys (at least one) get a bar
+// each. If several keys remain, they share a final bar, with a label such as "≥5".
 func (t *figuresPrinter) histogram(title string, counts Histogram) {
 	keys := counts.Keys()
 	if len(keys) == 0 { // the log has no cases
@@ -259,7 +266,9 @@ func (t *figuresPrinter) histogram(title string, counts Histogram) {
 	}
 }
 
-// detail prints the events and visits of one case.
+// detail prints the events of one case, followed by its visits. A visit is a period that the case spent with one unit,
+// and is marked if the unit had held the case before. The visits are listed once for each way of telling an event's
+// unit (see [UnitRule]).
 func (t *figuresPrinter) detail(c CaseDetail) {
 	t.Line("\n%s %s", t.Tr("label::Case"), c.Case)
 	for _, e := range c.Events {
@@ -274,7 +283,7 @@ func (t *figuresPrinter) detail(c CaseDetail) {
 			}
 			mark := ""
 			switch {
-			case v.PingPong: // a return too, but the more specific mark says more
+			case v.PingPong: // checked first, because a ping-pong is also a return
 				mark = t.Tr("  ← ping-pong (A-B-A)")
 			case v.Distance > 0: // the unit has held the case before
 				mark = t.Tr("  ← back after ") + fmt.Sprint(v.Distance) + t.Tr(" visits")
@@ -284,7 +293,8 @@ func (t *figuresPrinter) detail(c CaseDetail) {
 	}
 }
 
-// instant shows a time in the calendar's zone, because in UTC it may fall on another date than in the office.
+// instant reformats an RFC 3339 timestamp in the calendar's time zone, so that the date is the one that the office saw.
+// It returns "(no time)" if text is not a timestamp.
 func (t *figuresPrinter) instant(text string) string {
 	at, err := time.Parse(time.RFC3339Nano, text)
 	if err != nil { // the text is empty for an event without a time

@@ -11,8 +11,9 @@ import (
 const caseTableHeader = "unit_key,case,events,events_with_unit,handovers,distinct_units,returns," +
 	"strict_pingpong_windows,strict_pingpong_nonoverlapping,longest_alternation,max_return_distance\n"
 
-// CaseTable writes a CSV file with one row per case and unit rule, grouped by rule. A log is read only once and its
-// cases are not held in memory, so the rows of each rule wait in a temporary file until the end.
+// CaseTable exports the statistics of individual cases as CSV. It has one row for each case and [UnitRule], grouped by
+// rule. The rows arrive case by case, so each rule's rows are buffered in a temporary file until [CaseTable.Write] is
+// called.
 type CaseTable struct{ groups []rowGroup }
 
 type rowGroup struct {
@@ -21,7 +22,8 @@ type rowGroup struct {
 	rows  *render.CSV
 }
 
-// NewCaseTable returns an empty table for the rules of AnalysisOptions.Units. The caller must close it.
+// NewCaseTable returns an empty table. The rules must be the same as AnalysisOptions.Units. The caller must call Close
+// to remove the table's temporary files.
 func NewCaseTable(rules []UnitRule) (*CaseTable, error) {
 	t := &CaseTable{}
 	for _, rule := range rules {
@@ -43,7 +45,8 @@ func (t *CaseTable) Close() {
 	}
 }
 
-// AddRow spools a row. It has the signature of AnalysisOptions.Row.
+// AddRow adds a row with the statistics of one case. The table has a group of rows for each [UnitRule] that was passed
+// to [NewCaseTable], and the index selects the group. Use AddRow as the callback AnalysisOptions.Row.
 func (t *CaseTable) AddRow(rule int, row CaseRow) error {
 	group := &t.groups[rule]
 	counts := []int{ // in the order of caseTableHeader
@@ -58,13 +61,14 @@ func (t *CaseTable) AddRow(rule int, row CaseRow) error {
 	return group.rows.Write(cells...)
 }
 
-// Write writes the header and the rows. If the figures have no units, it writes only the header.
+// Write writes the table to w as CSV. Call it after the analysis has added all rows, and pass the result of that
+// analysis. If the result has no statistics about units, only the header is written.
 func (t *CaseTable) Write(w io.Writer, figures *Figures) error {
 	if _, err := io.WriteString(w, caseTableHeader); err != nil {
 		return err
 	}
-	// The figures have no units if only the default unit rule was used and the log lacks its attribute. Rows were
-	// spooled for that rule all the same.
+	// The log lacks org:group, the attribute that names an event's unit by default. The buffered rows are then
+	// meaningless, so discard them.
 	if len(figures.Units) == 0 {
 		return nil
 	}

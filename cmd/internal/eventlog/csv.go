@@ -15,30 +15,31 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// csvReader reads a CSV log (RFC 4180, also with semicolons or tabs): a header, then one
-// event per line. The events of a case may be scattered, so all wanted cells are
-// buffered before the first case is yielded. Equal short strings are stored once.
+// csvReader is the [Log] for a CSV file (RFC 4180, also with other separators), which has a header and then one event
+// per line. The events of a case may be scattered through the file, so csvReader buffers the wanted columns of the
+// whole file before it yields the first case.
 type csvReader struct {
 	in         io.Reader
 	o          Options
 	limiter    *recordLimiter
 	csv        *csv.Reader
-	line       int // where the last record began
-	skipped    int // lines before the header
+	line       int // the line on which the latest record began
+	skipped    int // the number of lines before the header
 	order      DateOrder
 	table      table
 	names      interner
-	columns    []string // the header
-	keys       []string // the columns that are kept, in file order
-	keyColumns []int    // the index of each key in a record
-	timeKey    string   // the name of the column of instants
-	caseColumn int      // the index of the column of case ids
+	columns    []string // all column names, from the header
+	keys       []string // the names of the columns that are kept, in file order
+	keyColumns []int    // the column index of each element of keys
+	timeKey    string   // the name of the column that holds each event's time
+	caseColumn int      // the index of the column that holds the case ID
 	unused     []unusedColumn
 	trace      Trace
 	attrs      []Attribute
 }
 
-// The default columns, which are those of a flattened XES file.
+// The default names of the case ID column and the time column. They are the names that result when an XES file is
+// converted to CSV.
 const (
 	csvCase    = "case:concept:name"
 	csvInstant = "time:timestamp"
@@ -54,16 +55,17 @@ func newCSV(in io.Reader, opts Options) *csvReader {
 	}
 }
 
-// Orphans returns 0: every line belongs to a case, if only the unnamed one.
+// Orphans implements [Log]. It always returns 0, because every line belongs to a case. Lines with an empty case ID form
+// one unnamed case.
 func (s *csvReader) Orphans() int { return 0 }
 
-// Keys returns the column names, sorted.
+// Keys implements [Log]. It returns the names of all columns, sorted.
 func (s *csvReader) Keys() []string { return slices.Compact(slices.Sorted(slices.Values(s.columns))) }
 
-// Has reports whether the column exists.
+// Has implements [Log]. It reports whether the file has a column named key.
 func (s *csvReader) Has(key string) bool { return slices.Contains(s.columns, key) }
 
-// Traces reads the whole file, then yields its cases.
+// Traces implements [Log]. It reads the whole file first, and then yields the cases in the order of their first lines.
 func (s *csvReader) Traces() iter.Seq2[*Trace, error] {
 	return func(yield func(*Trace, error) bool) {
 		if err := s.read(); err != nil {
@@ -82,7 +84,8 @@ func (s *csvReader) Traces() iter.Seq2[*Trace, error] {
 	}
 }
 
-// read buffers the wanted cells of the whole file in s.table.
+// read reads the whole file and stores the wanted columns in s.table, with their times converted to the standard form.
+// It fails if the table would need more memory than Limits.Buffered.
 func (s *csvReader) read() error {
 	if err := s.start(); err != nil {
 		return err
@@ -91,13 +94,13 @@ func (s *csvReader) read() error {
 		return err
 	}
 
-	// What a cell and a row take in memory besides their text, in bytes.
+	// The estimated memory that a cell and a row need in addition to their text, in bytes.
 	const cellOverhead, rowOverhead = 16, 8
 	var buffered int64
 	for {
 		record, err := s.readRecord()
 		if isEndOfRecords(err) {
-			s.normaliseDates() // detecting the order of day and month takes the whole column
+			s.normaliseDates() // done last, because detecting the order of day and month needs the whole column
 			return nil
 		}
 		if err != nil {
@@ -119,16 +122,17 @@ func (s *csvReader) read() error {
 	}
 }
 
-// start sets up s.csv with the separator and the line ending that the beginning of the file shows.
+// start creates the CSV decoder s.csv. It detects the separator and the line ending from the first 64 KiB of the file.
+// It returns an error if the file is recognisably something else, such as a zip archive.
 func (s *csvReader) start() error {
 	in := bufio.NewReaderSize(s.in, 64<<10)
-	magic, _ := in.Peek(4) // a later read is trusted to repeat the error
+	magic, _ := in.Peek(4) // a later read is expected to return any error again
 	if problem := checkMagic(magic); problem != nil {
 		return problem.at(1, 1)
 	}
 	skipByteOrderMark(in)
 
-	head, _ := in.Peek(in.Size()) // the error is left to a later read, as above
+	head, _ := in.Peek(in.Size()) // as above, a later read returns any error
 	separator, declarationLength := declaredSeparator(head)
 	if declarationLength > 0 {
 		_, _ = in.Discard(declarationLength) // cannot fail after Peek
@@ -139,16 +143,18 @@ func (s *csvReader) start() error {
 	}
 
 	s.limiter = &recordLimiter{r: in, limit: s.o.Limits.Token}
-	// If the beginning of the file has no \n at all, its lines are taken to end in \r alone.
+	// If the beginning of the file contains no \n, assume that its lines end in \r alone.
 	s.csv = csv.NewReader(&crEscaper{r: s.limiter, bareCR: !bytes.Contains(head, []byte("\n"))})
 	s.csv.Comma = separator
 	s.csv.ReuseRecord = true
 	return nil
 }
 
-// readRecord reads one record and checks that it is UTF-8. It returns io.EOF after the last.
+// readRecord returns the cells of the next record, and stores the record's line number in s.line. It returns io.EOF
+// after the last record, and an [*Error] if the record is malformed or is not UTF-8. The next call reuses the returned
+// slice.
 func (s *csvReader) readRecord() ([]string, error) {
-	s.limiter.left = s.limiter.limit // the limit is for each record
+	s.limiter.left = s.limiter.limit // the size limit applies to each record separately
 	record, err := s.csv.Read()
 	if err == io.EOF {
 		return nil, err
@@ -163,7 +169,7 @@ func (s *csvReader) readRecord() ([]string, error) {
 		if utf8.ValidString(cell) {
 			continue
 		}
-		// crEscaper has replaced each \r inside quotes with an invalid byte. The cell may be valid with those restored.
+		// crEscaper has replaced each \r inside quotes with an invalid byte. Restore the \r, and check again.
 		record[i] = strings.ReplaceAll(cell, escapedCR, "\r")
 		if !utf8.ValidString(record[i]) {
 			line, col := s.csv.FieldPos(i)
@@ -173,12 +179,13 @@ func (s *csvReader) readRecord() ([]string, error) {
 	return record, nil
 }
 
-// isEndOfRecords reports whether an error of readRecord means that the last record has been read.
+// isEndOfRecords reports whether err, an error from readRecord, is the normal end of the file rather than a failure.
 func isEndOfRecords(err error) bool {
 	return err == io.EOF //nolint:errorlint // an *Error that wraps an EOF is a read that failed
 }
 
-// recordError converts an error of the CSV decoder, or of the readers beneath it, to an *Error.
+// recordError converts an error from the CSV decoder, or from the readers that feed it, to an [*Error]. It adds the
+// position in the file where possible.
 func (s *csvReader) recordError(err error) *Error {
 	if logErr, ok := errors.AsType[*Error](err); ok {
 		if logErr.Line == 0 { // the readers that enforce the limits do not count lines
@@ -192,8 +199,9 @@ func (s *csvReader) recordError(err error) *Error {
 	return errRead(err)
 }
 
-// declaredSeparator parses a first line such as "sep=;", which tells spreadsheets the
-// separator. length is that line's length, or 0 if there is none.
+// declaredSeparator looks for a first line such as "sep=;", which tells spreadsheet programs the separator of a CSV
+// file. The head parameter is the beginning of the file. The results are the separator and the length of that line in
+// bytes, including the line ending. Both are 0 if there is no such line.
 func declaredSeparator(head []byte) (comma rune, length int) {
 	line, _, isWholeLine := bytes.Cut(head, []byte("\n"))
 	if !isWholeLine {
@@ -209,12 +217,14 @@ func declaredSeparator(head []byte) (comma rune, length int) {
 	return 0, 0
 }
 
-// normaliseDates rewrites the time columns in the standard form. Starts and completions have the same date order.
+// normaliseDates converts the buffered times to the form 2026-03-02T08:05:00. It assumes that the columns of event
+// times and start times write day, month and year in the same order, and stores that order in s.order. The deadline
+// column may use a different order.
 func (s *csvReader) normaliseDates() {
 	var times []int
 	for i, key := range s.keys {
 		switch key {
-		case "": // a column without a name must not match an option that is not set
+		case "": // an unnamed column would otherwise match an option that is unset
 		case s.timeKey, s.o.Start:
 			times = append(times, i)
 		case s.o.Deadline:
@@ -226,13 +236,16 @@ func (s *csvReader) normaliseDates() {
 	}
 }
 
-// unusedColumn is a column that is not kept, and what its cells have held so far.
+// unusedColumn records whether a CSV column that the analysis does not use has held times, other values, or both. A
+// column with only times is pointed out to the user, because it may say when each activity began.
 type unusedColumn struct {
 	index             int
 	hasTime, hasOther bool
 }
 
-// inspectUnused notes what a record has in the columns that are not kept.
+// inspectUnused examines one CSV record for [csvReader.unusedTimes], which lists the unused columns that contain only
+// times. For each column in s.unused, it notes whether the cell holds a time or something else. Empty cells are
+// ignored.
 func (s *csvReader) inspectUnused(record []string) {
 	for i := range s.unused {
 		c := &s.unused[i]
@@ -246,7 +259,8 @@ func (s *csvReader) inspectUnused(record []string) {
 	}
 }
 
-// unusedTimes returns the names of the columns that were not kept although every value in them is a time.
+// unusedTimes returns the names of the columns that contain only times, but that the reader was not asked to keep. The
+// report lists these columns, because one of them may hold start times that the user should name with --start-column.
 func (s *csvReader) unusedTimes() (names []string) {
 	for _, c := range s.unused {
 		if c.hasTime && !c.hasOther {
@@ -256,11 +270,12 @@ func (s *csvReader) unusedTimes() (names []string) {
 	return names
 }
 
-// Dates returns the date order that was given or detected.
+// Dates implements [Log]. It returns the order from Options.Dates, or else the order that was detected.
 func (s *csvReader) Dates() DateOrder { return s.order }
 
-// guessSeparator returns a comma if the header has one outside quotes. Otherwise it returns the first
-// semicolon or tab, which spreadsheets use in locales with a decimal comma, or else a comma.
+// guessSeparator guesses the separator of a CSV file from the first line of head, ignoring quoted text. It returns a
+// comma if the line contains a comma. Otherwise it returns the first semicolon or tab, which spreadsheets use in
+// locales with a decimal comma. The default is a comma.
 func guessSeparator(head string) rune {
 	found, quoted := ',', false
 	for _, c := range head {
@@ -289,8 +304,9 @@ func csvError(err error) *Error {
 	return wrapError(err, i18n.T("the line is not valid CSV"))
 }
 
-// readHeader reads the column names and selects the wanted columns. Among columns with
-// the same name, the last counts.
+// readHeader reads the column names, and selects the columns to keep according to Options.Only. If several columns have
+// the same name, the last is used. It returns an error if the case ID column is missing, or if Options.Instant or
+// Options.Start names a missing column.
 func (s *csvReader) readHeader() error {
 	record, err := s.readRecord()
 	if isEndOfRecords(err) {
@@ -303,8 +319,8 @@ func (s *csvReader) readHeader() error {
 		s.columns = append(s.columns, s.names.intern(name))
 	}
 
-	// Without the case column no trace can be formed. A column of times must exist only if the caller named it, because
-	// a log without times can still be analysed in file order.
+	// The case ID column is always required, because events cannot be grouped without it. A time column is required
+	// only if the caller named it, because a log without times can still be analysed in file order.
 	caseKey := cmp.Or(s.o.Case, csvCase)
 	s.caseColumn = s.column(caseKey)
 	if s.caseColumn < 0 {
@@ -323,8 +339,8 @@ func (s *csvReader) readHeader() error {
 			s.keys = append(s.keys, name)
 			s.keyColumns = append(s.keyColumns, i)
 		} else if i != s.caseColumn {
-			// The column is not kept, but is watched in case it holds times that the user should name; see unusedTimes.
-			// The case column is exempt, because it is in use as the id.
+			// Track a column that is not kept, in case it holds times that the user should know about; see unusedTimes.
+			// The case ID column needs no tracking, because it is in use.
 			s.unused = append(s.unused, unusedColumn{index: i})
 		}
 	}
@@ -332,6 +348,7 @@ func (s *csvReader) readHeader() error {
 	return nil
 }
 
+// column returns the index of the last column with the given name, or -1 if there is no such column.
 func (s *csvReader) column(name string) int {
 	for i, h := range slices.Backward(s.columns) {
 		if h == name {
@@ -345,7 +362,8 @@ func (s *csvReader) errNoColumn(name, flag string) *Error {
 	return newError("there is no column %q; specify %s; the log has: %s", name, flag, strings.Join(s.Keys(), ", "))
 }
 
-// assemble builds, in s.trace, the trace of the case with that index in the table.
+// assemble fills s.trace with one case and its events from the buffered rows. The index parameter is the case's
+// position in s.table.ids. It returns an error if the case is larger than Limits.Trace.
 func (s *csvReader) assemble(index int) error {
 	trace := &s.trace
 	id := Attribute{Key: "concept:name", Text: s.table.ids[index]}
@@ -359,8 +377,8 @@ func (s *csvReader) assemble(index int) error {
 			s.attrs = append(s.attrs, Attribute{Key: key, Text: row[i]})
 			size += len(key) + len(row[i]) + traceItemOverhead
 
-			// A flattened log repeats the attributes of the case in every row. The first row counts. csvCase would
-			// become a second concept:name, beside the id.
+			// A column whose name begins with "case:" is an attribute of the whole case, repeated in every row. Take
+			// its value from the first row. Skip csvCase, which would add a second concept:name beside the ID.
 			if caseKey, isOfCase := strings.CutPrefix(key, "case:"); isOfCase && event.Seq == 0 && key != csvCase {
 				trace.Attrs = append(trace.Attrs, Attribute{Key: caseKey, Text: row[i]})
 			}
@@ -373,7 +391,7 @@ func (s *csvReader) assemble(index int) error {
 		}
 	}
 
-	// The events get their parts of s.attrs only now, because appending may have moved it.
+	// Slice s.attrs only now, because the appends above may have reallocated it.
 	width := len(s.keys)
 	for i := range trace.Events {
 		from, to := i*width, (i+1)*width
@@ -382,13 +400,16 @@ func (s *csvReader) assemble(index int) error {
 	return nil
 }
 
-// crEscaper protects \r inside quotes from encoding/csv, which would drop it before \n.
-// It replaces the byte with escapedCR, which valid UTF-8 never contains. If the file
-// itself has that byte, it becomes another invalid one.
+// crEscaper is a reader that preserves carriage returns inside quoted CSV cells, because encoding/csv would turn \r\n
+// into \n. It replaces each such \r with the byte escapedCR, which never occurs in valid UTF-8. [csvReader.readRecord]
+// restores the \r afterwards.
+//
+// If the file itself contains escapedCR, that byte is replaced with another invalid byte, so that it is not mistaken
+// for \r.
 type crEscaper struct {
 	r      io.Reader
 	quoted bool // the next byte is inside quotes
-	bareCR bool // lines end in \r alone, as in some Mac exports
+	bareCR bool // lines end in \r alone, as in some Mac exports, so an unquoted \r becomes \n
 }
 
 const escapedCR = "\xff"
@@ -410,23 +431,24 @@ func (r *crEscaper) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// table buffers the cells of all events, with a linked list of rows for each case. Cells
-// are stored in slabs, so that growing the table copies nothing.
+// table holds the rows of a CSV log in memory, grouped by case. The rows of each case form a linked list, in file
+// order. Cells are stored in fixed-size blocks (slabs), so that existing cells are not copied when the table grows.
 type table struct {
 	ids   []string
 	byID  map[string]int32
-	width int     // cells in a row
-	first []int32 // the first row of each case
+	width int     // the number of cells in a row
+	first []int32 // for each case, its first row
 	last  []int32
-	next  []int32 // by row: the next row of the same case, or -1
-	lines []int32 // by row: the line in the file
+	next  []int32 // for each row, the next row of the same case, or -1
+	lines []int32 // for each row, its line number in the file
 	slabs [][]string
 }
 
-// slabRows is the number of rows in a slab.
+// slabRows is the number of rows in each block of table.slabs.
 const slabRows = 4096
 
-// add appends a row to a case and returns its cells for the caller to fill.
+// add appends a row to the case with the given ID, and returns the row's empty cells for the caller to fill. The line
+// parameter is the row's line number in the file.
 func (t *table) add(id string, line int) []string {
 	row := int32(len(t.next))
 	if index, known := t.byID[id]; known {
@@ -452,7 +474,8 @@ func (t *table) row(row int32) []string {
 	return t.slabs[row/slabRows][from : from+t.width]
 }
 
-// rows yields the line number and cells of each row of a case, in file order.
+// rows yields the line number and the cells of each row of one case, in file order. The parameter is the case's index
+// in t.ids.
 func (t *table) rows(c int) iter.Seq2[int, []string] {
 	return func(yield func(int, []string) bool) {
 		for row := t.first[c]; row >= 0; row = t.next[row] {
@@ -463,7 +486,8 @@ func (t *table) rows(c int) iter.Seq2[int, []string] {
 	}
 }
 
-// filledCells yields the cells of some columns that are not empty.
+// filledCells yields a pointer to every non-empty cell in the given columns, so that the caller can read or replace the
+// cell.
 func (t *table) filledCells(columns []int) iter.Seq[*string] {
 	return func(yield func(*string) bool) {
 		for row := range t.next {

@@ -1,7 +1,10 @@
-// Package eventlog reads, writes and analyses the event logs of process mining.
+// Package eventlog reads, writes and analyses event logs, the files that process-mining tools work on. An event log
+// lists events, each with a case, an activity and a time. The command `motcua eventlog analyse` uses this package to
+// study the log of another system. The command `motcua audit export` and the server use [Export] to write motcua's own
+// journals as a log.
 //
-// It reads XES (IEEE 1849), CSV (RFC 4180) and OCEL 2.0 in JSON, plain or gzipped, one
-// [Trace] at a time. [Open] detects the format:
+// The package reads XES (IEEE 1849), CSV (RFC 4180) and OCEL 2.0 in JSON, plain or gzipped. [Open] detects the format.
+// The log then yields one [Trace], a case with its events, at a time:
 //
 //	log, _, err := eventlog.Open(file, "receipt.xes.gz", eventlog.Options{})
 //	for trace, err := range log.Traces() {
@@ -11,32 +14,29 @@
 //		fmt.Println(trace.ID(), len(trace.Events))
 //	}
 //
-// Input is untrusted. [Limits] bound the size of a tag, a line and a trace, the nesting
-// depth and the size after decompression, and document types and entities are refused. A
-// truncated or malformed file gives an [*Error], with line and column where possible,
-// and never half a case. XES needs memory for one trace, whatever the size of the file.
-// In CSV and OCEL the events of a case may be scattered, so the wanted attributes of the
-// whole file are buffered, up to a limit.
+// Input is untrusted. [Limits] bound the resources that a file may use, and XML document type and entity declarations
+// are refused. A truncated or malformed file gives an [*Error], with a line and column where possible, and never yields
+// part of a case.
 //
-// Globals are not used as defaults, a missing attribute stays missing, and case ids are kept byte
-// for byte. A [Mapping] says which attributes hold the activity, the time and the unit.
+// Reading XES needs memory for only one trace, whatever the size of the file. In CSV and OCEL the events of a case may
+// be scattered, so the readers buffer the whole file's events, up to a limit.
 //
-// [Export] writes motcua's journals as XES or OCEL.
+// A missing attribute stays missing: the default values that an XES file declares (its globals) are not applied. A
+// [Mapping] says which attributes hold the activity, the time and the unit.
 //
-// # Figures
+// # Analysis
 //
-// An [Analysis] computes the statistics of `motcua eventlog analyse`: how cases move between
-// units, and how long they take.
+// An [Analysis] computes how cases pass between units, and how long they take.
 //
 //	a := eventlog.NewAnalysis(eventlog.AnalysisOptions{Units: []eventlog.UnitRule{eventlog.AttributeRule("org:group")}})
 //	err = a.AddAll(log.Traces())
 //	fmt.Println(a.Figures("receipt.xes").Units[0].Handovers)
 //
-// Cases are added one by one and not kept, apart from a sample that shows the direction of the log. Memory is bounded
-// by that sample, by the largest case, by the distinct units, pairs and repeated activities, and by one number for each
-// case and visit, from which quantiles are taken.
+// [Walk] defines the terms visit, handover, return and ping-pong, and [Figures] describes the results. The analysis
+// does not know the other system's procedures, so a return that a procedure requires counts like any other return. The
+// analysis can also run motcua's detectors of loops and stalls on every trace, and report each [Finding].
 //
-// Visits, returns and ping-pong are defined by [Walk]; the comments in [Figures] define the
-// rest. A return that the procedure requires counts like any other. It can also run the detectors
-// of package finding on every trace, and report each [Finding].
+// Cases are analysed one by one and then discarded. Only the first cases are buffered, to detect whether the log lists
+// the newest event first. Memory otherwise grows with the largest case, with the number of distinct units, pairs of
+// units and repeated activities, and with the durations that are kept for each case and visit to compute quantiles.
 package eventlog

@@ -19,33 +19,36 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Export writes the journals of a store as an event log for process mining tools. It
-// reads each district's log as it was when the export began, so that a case never refers
-// to one that was opened too late to be included.
+// Export writes the journals of a store as an event log for process-mining tools. Each journal entry becomes one event.
+// Set the exported fields, and then call [Export.XES] or [Export.OCEL].
 //
-// The actor is not the holder: org:resource is the officer who acted, while org:group and org:role
-// are the unit and role that hold the case after the entry. While the case is at another office,
-// org:group is that office. Values, documents and the applicant are not exported.
+// Entries that are committed after the export begins are left out, so that a case never refers to a case that was
+// opened too late to be included. Field values, documents and the applicant's identity are not exported.
+//
+// In each event, org:resource is the officer who acted. The attributes org:group and org:role are the unit and the role
+// to which the case is assigned after the entry. While the case is at another office, org:group is that office.
 type Export struct {
 	Store store.Store
-	// Districts and Case, if set, restrict the export. With Case, Districts must name only
-	// its district.
+	// Districts, if not empty, limits the export to those districts. Case, if set, limits the export to one case;
+	// Districts must then name only that case's district.
 	Districts []string
 	Case      uuid.UUID
-	// Machine returns a version of a procedure. The titles of its events name the activities,
-	// in Lang.
+	// Machine loads a version of a procedure. The titles of the procedure's events, in the language Lang, become the
+	// activity names in the log.
 	Machine func(ctx context.Context, name string, version int) (*procedure.Machine, error)
 	Lang    i18n.Lang
-	// Progress, if set, is called with the number of entries read and the total.
+	// Progress, if set, is called after each case. It receives the number of entries exported so far, and the total
+	// number of entries in the selected districts.
 	Progress func(entries, of int)
 
-	// Cases and Entries count what was written.
+	// Cases and Entries are set by the export. They count the cases and the entries that it has processed.
 	Cases, Entries int
 
-	titles map[string]map[string]i18n.Text // by rules hash, then by event
+	titles map[string]map[string]i18n.Text // caches titlesOf, by the RulesHash of a case
 }
 
-// ReadError is an error in reading the store, as opposed to writing the log.
+// ReadError wraps an error that occurred while an [Export] was reading the store. It lets the caller tell such an error
+// from a failure to write the output.
 type ReadError struct{ Err error }
 
 func (e *ReadError) Error() string { return e.Err.Error() }
@@ -53,6 +56,7 @@ func (e *ReadError) Error() string { return e.Err.Error() }
 // Unwrap returns the store's error.
 func (e *ReadError) Unwrap() error { return e.Err }
 
+// readError wraps err in a [ReadError]. It returns nil if err is nil.
 func readError(err error) error {
 	if err == nil {
 		return nil
@@ -60,8 +64,9 @@ func readError(err error) error {
 	return &ReadError{err}
 }
 
-// eachTrace calls do with every case that the export covers, and with the references to its relatives. The trace is
-// valid only during the call.
+// eachTrace converts each exported case to a [Trace], and passes the trace to the callback. The callback also receives
+// references to the case's related cases; see [Export.relatives]. The trace is reused, so it is valid only during the
+// callback. eachTrace stops at the first error.
 func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []relation) error) error {
 	districts, err := j.Store.Districts(ctx)
 	if err != nil {
@@ -85,7 +90,7 @@ func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []relation) erro
 				return err
 			}
 			if len(trace.Events) == 0 {
-				continue // opened after the export began
+				continue // the case was opened after the export began
 			}
 
 			if err := do(trace, relatives); err != nil {
@@ -100,12 +105,11 @@ func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []relation) erro
 	return nil
 }
 
-// includesDistrict reports whether the export covers a district.
 func (j *Export) includesDistrict(name string) bool {
 	return len(j.Districts) == 0 || slices.Contains(j.Districts, name)
 }
 
-// rows yields the rows of a district's cases, or only that of j.Case.
+// rows yields the stored row of every case in the district. If j.Case is set, it yields only the row of that case.
 func (j *Export) rows(ctx context.Context, district string) iter.Seq2[store.Row, error] {
 	if j.Case == uuid.Nil {
 		return store.All(ctx, j.Store, store.Query{District: district})
@@ -113,8 +117,12 @@ func (j *Export) rows(ctx context.Context, district string) iter.Seq2[store.Row,
 	return func(yield func(store.Row, error) bool) { yield(store.Case(ctx, j.Store, district, j.Case)) }
 }
 
-// readTrace fills trace with a case's entries up to a position in the district's log, and
-// returns the case's relatives. Unless the trace is empty, it counts the case in j.Cases and j.Entries.
+// readTrace reads the journal of one case, and fills the trace with one event per entry. It returns references to the
+// related cases, and adds to the counts j.Cases and j.Entries.
+//
+// Each entry has a position in the sequence of all its district's entries. Entries after the position given as until
+// are left out, because they were written after the export began. If that leaves no entries, the trace is empty and
+// nothing is counted.
 func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, trace *Trace) ([]relation, error) {
 	trace.Attrs = trace.Attrs[:0]
 	trace.Events = trace.Events[:0]
@@ -132,7 +140,8 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, tra
 
 		_, entry, err := journal.DecodeEntry(rec.Bytes)
 		if err != nil {
-			// DecodeEntry sees only the bytes, so the case and the entry are named here. An error of Apply names both.
+			// Add the case and the sequence number, which DecodeEntry does not know. An error from Apply, below,
+			// already includes both.
 			why := i18n.T("the journal entry cannot be decoded: %v", err)
 			return nil, readError(&store.CorruptError{District: row.District, Case: row.Case, Seq: rec.Seq, Why: why})
 		}
@@ -140,7 +149,7 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, tra
 			return nil, readError(err)
 		}
 
-		// The first entry pins the case to a version of its procedure, and a migration to another.
+		// Load the titles at the first entry, and again after a migration to another version of the procedure.
 		if titles == nil || entry.Migration != nil {
 			titles, err = j.titlesOf(ctx, current)
 			if err != nil {
@@ -148,7 +157,8 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, tra
 			}
 		}
 		if !entry.Assignee.IsZero() {
-			assignee = entry.Assignee // an ended case stays with its last holder
+			// an entry without an assignee, such as one that ends the case, keeps the previous assignee
+			assignee = entry.Assignee
 		}
 		attrs := j.eventAttributes(&entry, current, assignee, titles)
 		trace.Events = append(trace.Events, Event{Seq: len(trace.Events), Attrs: attrs})
@@ -162,7 +172,8 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, tra
 	return j.relatives(current), nil
 }
 
-// titlesOf returns the titles of the events of a case, the built-in ones included.
+// titlesOf returns the title of every event that can occur in the case, keyed by event name. It covers the events of
+// the case's procedure version and the engine's built-in events. The result is cached, and must not be modified.
 func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18n.Text, error) {
 	if titles, known := j.titles[c.RulesHash]; known {
 		return titles, nil
@@ -172,7 +183,8 @@ func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18
 		return nil, readError(err)
 	}
 
-	// A declared move may have the name of a built-in event. The procedure's title then wins, because it is set later.
+	// A procedure may declare a transition with the name of a built-in event. Add the procedure's titles last, so that
+	// they win.
 	titles := map[string]i18n.Text{}
 	for _, event := range journal.BuiltinEvents() {
 		titles[event] = journal.BuiltinTitle(event)
@@ -180,14 +192,15 @@ func (j *Export) titlesOf(ctx context.Context, c *casefile.Case) (map[string]i18
 	for _, event := range machine.Events {
 		titles[event.Name] = event.Title
 	}
-	titles[procedure.OpenEvent] = machine.Open.Title // the opening is not among machine.Events
+	titles[procedure.OpenEvent] = machine.Open.Title // machine.Events lacks the event that opens a case
 
 	j.titles[c.RulesHash] = titles
 	return titles, nil
 }
 
-// relatives returns the parent of a case, if the export covers its district, and the predecessor, whose district is not
-// checked. The export of a single case has no relatives.
+// relatives returns the links from a case to related cases, for the OCEL export. A case is linked to its parent, unless
+// the parent's district is not exported. It is also linked to any earlier case that it corrects, repeats or appeals. If
+// only a single case is exported, there is nothing to link to, and the result is nil.
 func (j *Export) relatives(c *casefile.Case) (relatives []relation) {
 	if j.Case != uuid.Nil {
 		return nil
@@ -201,7 +214,8 @@ func (j *Export) relatives(c *casefile.Case) (relatives []relation) {
 	return relatives
 }
 
-// XES writes the cases in XES (IEEE 1849).
+// XES writes the selected cases as an event log in the XES format (IEEE 1849). A failure to read the store is returned
+// as a [*ReadError].
 func (j *Export) XES(ctx context.Context, to io.Writer) error {
 	w := newXESWriter(to, motcuaExtension)
 	err := j.eachTrace(ctx, func(t *Trace, _ []relation) error { return w.Write(t) })
@@ -211,8 +225,11 @@ func (j *Export) XES(ctx context.Context, to io.Writer) error {
 	return w.Close()
 }
 
-// OCEL writes the cases in OCEL 2.0 JSON. Objects follow all events in that format and
-// are kept in a temporary file until then.
+// OCEL writes the selected cases as an event log in the OCEL 2.0 JSON format. A failure to read the store is returned
+// as a [*ReadError].
+//
+// The output lists all events first, and then the objects that they refer to, such as cases. OCEL therefore keeps the
+// objects in a temporary file until the events have been written.
 func (j *Export) OCEL(ctx context.Context, to io.Writer) error {
 	spool, err := os.CreateTemp("", "motcua-*")
 	if err != nil {
@@ -228,18 +245,19 @@ func (j *Export) OCEL(ctx context.Context, to io.Writer) error {
 	return w.Close()
 }
 
-// motcuaExtension declares the keys that begin with "motcua:". The file motcua.xesext in
-// this directory defines them; the URI only identifies the extension.
+// motcuaExtension is the XES extension that declares the attribute keys beginning with "motcua:". The file
+// motcua.xesext in this directory defines those keys. The URI is only an identifier.
 var motcuaExtension = extension{Name: "motcua", Prefix: "motcua", URI: "https://github.com/motcua/motcua/adapters/eventlog/journals/motcua.xesext"}
 
-// exportObjects are the event attributes that name objects in OCEL.
+// exportObjects lists the event attributes whose values become objects (units and officers) in the OCEL export.
 var exportObjects = []objectKey{
 	{Key: "org:group", Type: "unit", Qualifier: "assignee"},
 	{Key: "org:resource", Type: "officer", Qualifier: "actor"},
 	{Key: "motcua:assignee", Type: "officer", Qualifier: "assignee"},
 }
 
-// traceAttributes appends the attributes of a case, without its field values.
+// traceAttributes appends to attrs the attributes that describe a whole case in the exported log, such as its ID,
+// procedure and outcome. The case's field values are not exported.
 func traceAttributes(attrs []Attribute, c *casefile.Case) []Attribute {
 	attrs = appendString(attrs, "concept:name", c.ID)
 	attrs = appendString(attrs, "motcua:district", c.District)
@@ -250,7 +268,9 @@ func traceAttributes(attrs []Attribute, c *casefile.Case) []Attribute {
 	return appendString(attrs, "motcua:follows", c.Follows)
 }
 
-// eventAttributes returns the attributes of an entry, given the case after the entry and its holder.
+// eventAttributes returns the attributes of the log event that represents a journal entry. The caller passes the case
+// and its assignee as they are after the entry. The map gives the title of each event name, which becomes the activity;
+// see [Export.titlesOf].
 func (j *Export) eventAttributes(
 	entry *journal.Entry, after *casefile.Case, assignee journal.Assignee, titles map[string]i18n.Text,
 ) []Attribute {
@@ -270,30 +290,32 @@ func (j *Export) eventAttributes(
 	attrs = appendString(attrs, "motcua:state", after.State)
 	attrs = append(attrs, Attribute{Key: "motcua:seq", Kind: Int, Text: strconv.FormatInt(entry.Seq, 10)})
 
-	// motcua:stated is a time that the actor has stated, in a correction or as the time at which the applicant came.
+	// motcua:stated is a time that the actor typed in: the time given in a correction, or the time at which the
+	// applicant came.
 	if entry.Correction != nil {
 		attrs = appendDate(attrs, "motcua:stated", entry.Correction.Stated)
 	}
 	if suppliedAt := entry.StatedSupply(); !suppliedAt.IsZero() {
 		attrs = appendDate(attrs, "motcua:stated", suppliedAt)
 	}
-	if after.StepTimer.Active { // an ended case has no visit, and so no limit of a step left to meet
+	if after.StepTimer.Active { // an ended case has no step timer, and so no due date for a step
 		attrs = appendDate(attrs, "motcua:due", after.StepTimer.Due)
 	}
 	return attrs
 }
 
-// appendActorAttributes appends who made an entry in a case of the district, through which channel, and for whom.
-// Only an officer is an org:resource.
+// appendActorAttributes appends to attrs the attributes that say who made a journal entry, through which channel, and
+// on whose behalf. It adds the standard attribute org:resource only if the actor is an officer. The district parameter
+// is the district of the entry's case.
 func appendActorAttributes(attrs []Attribute, entry *journal.Entry, district string) []Attribute {
 	by := "officer"
 	switch entry.Actor {
-	case journal.Engine: // its id is "", which appendString would leave out
+	case journal.Engine: // the engine's ID is "", which appendString would omit
 		by = "engine"
 	case journal.Applicant, journal.Parent, journal.Program:
 		by = entry.Actor
 	default:
-		// An officer of another district, such as one at a receiving desk, is recorded as "district:id".
+		// The journal records an officer of another district, such as one at a receiving desk, as "district:id".
 		resource := qualify(district, entry.Actor)
 		if otherDistrict, officer, isElsewhere := strings.Cut(entry.Actor, ":"); isElsewhere {
 			resource = qualify(otherDistrict, officer)
@@ -306,14 +328,14 @@ func appendActorAttributes(attrs []Attribute, entry *journal.Entry, district str
 	attrs = appendString(attrs, "motcua:service", entry.Service)
 
 	onBehalfOf := entry.For
-	if onBehalfOf != journal.Applicant { // the applicant is not an officer of a district
+	if onBehalfOf != journal.Applicant { // only an officer's ID gets a district prefix
 		onBehalfOf = qualify(district, onBehalfOf)
 	}
 	return appendString(attrs, "motcua:for", onBehalfOf)
 }
 
-// qualify prefixes the id of a unit or an officer with its district, because ids are
-// unique only within one.
+// qualify returns "district/name" for the ID of a unit or an officer, because such IDs are unique only within a
+// district. It returns "" if name is empty.
 func qualify(district, name string) string {
 	if name == "" {
 		return ""
@@ -329,7 +351,7 @@ func appendString(attrs []Attribute, key, value string) []Attribute {
 	return append(attrs, Attribute{Key: key, Text: value})
 }
 
-// appendDate appends an instant with microseconds unless it is zero.
+// appendDate appends a date attribute, in UTC with microseconds, unless the time is zero.
 func appendDate(attrs []Attribute, key string, when time.Time) []Attribute {
 	if when.IsZero() {
 		return attrs
@@ -337,8 +359,8 @@ func appendDate(attrs []Attribute, key string, when time.Time) []Attribute {
 	return append(attrs, Attribute{Key: key, Kind: Date, Text: when.UTC().Format("2006-01-02T15:04:05.000000Z")})
 }
 
-// lifecycleTransitions maps entry kinds to the transitions of the standard lifecycle
-// model. Entries that the engine writes by itself have none.
+// lifecycleTransitions gives the value of the XES attribute lifecycle:transition for each kind of journal entry. Kinds
+// that the engine writes by itself, such as the expiry of a timer, have no value.
 var lifecycleTransitions = map[journal.Kind]string{
 	journal.Opened:     "complete",
 	journal.Moved:      "complete",
@@ -373,9 +395,11 @@ var lifecycleTransitions = map[journal.Kind]string{
 	journal.Excluded:            "complete",
 }
 
-// activity returns the activity name of an entry.
+// activity returns the name under which a journal entry appears in the exported event log, in the language j.Lang. This
+// is usually the title of the entry's event, and the map supplies those titles by event name. The engine's own
+// bookkeeping entries, such as an overdue notice, have fixed names in systemActivities.
 func (j *Export) activity(e *journal.Entry, titles map[string]i18n.Text) string {
-	if e.Correction != nil { // a request and its answer are stages of one activity
+	if e.Correction != nil { // requesting a correction and deciding on it share one activity name
 		return j.title(titles, e.Correction.Event)
 	}
 	if e.IsFromParent() {
@@ -394,8 +418,9 @@ func (j *Export) activity(e *journal.Entry, titles map[string]i18n.Text) string 
 	return j.title(systemActivities, what)
 }
 
-// systemActivities names the entries that record no event of a procedure. The key is the
-// entry's kind or, where that says more, its deadline class or its event.
+// systemActivities holds the names under which the engine's bookkeeping entries, such as an overdue notice, appear in
+// an exported event log. The key is usually the entry's kind. If one kind covers several things, the key is more
+// specific: the entry's event, or the class of deadline that a timer has reached.
 var systemActivities = map[string]i18n.Text{
 	string(journal.ChildEnded):      i18n.T("Child case ended"),
 	string(journal.ChildReopened):   i18n.T("Child case reopened"),
@@ -422,7 +447,7 @@ var systemActivities = map[string]i18n.Text{
 	string(journal.Recomputed):      i18n.T("Due dates recalculated"),
 }
 
-// title returns the title of a name, or the name itself if it has none.
+// title returns titles[name] in the language j.Lang, or name itself if there is no such title.
 func (j *Export) title(titles map[string]i18n.Text, name string) string {
 	if t := titles[name]; !t.IsZero() {
 		return t.In(j.Lang)

@@ -11,52 +11,61 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Figures are the statistics of a whole log.
+// Figures holds the statistics that an Analysis has computed for a whole event log. Units has the statistics about
+// handovers between units, once for each rule that identifies an event's unit. Actors has the same statistics for
+// handovers between people.
 type Figures struct {
-	Log               string          `json:"log"` // the file name as the user gave it
-	Cases             int             `json:"cases"`
-	Events            int             `json:"events"`
-	EmptyCases        int             `json:"empty_cases"`
-	Untimed           int             `json:"events_untimed"`
-	Ties              int             `json:"timestamp_ties"` // n consecutive events with the same time count n-1
-	CasesWithTies     int             `json:"cases_with_ties"`
-	OutOfOrder        int             `json:"cases_file_order_not_time_order"`
-	Duration          SampleSummary   `json:"duration_days"`     // last minus first timed event of each case
-	Idle              SampleSummary   `json:"max_idle_gap_days"` // largest gap between timed events of each case with two
+	Log        string `json:"log"` // the file name as the user gave it
+	Cases      int    `json:"cases"`
+	Events     int    `json:"events"`
+	EmptyCases int    `json:"empty_cases"`
+	Untimed    int    `json:"events_untimed"`
+	// events with the same time as the previous timed event of their case
+	Ties          int           `json:"timestamp_ties"`
+	CasesWithTies int           `json:"cases_with_ties"`
+	OutOfOrder    int           `json:"cases_file_order_not_time_order"`
+	Duration      SampleSummary `json:"duration_days"` // from the first to the last timed event of each case
+	// the longest gap between events in each case that has at least two timed events
+	Idle              SampleSummary   `json:"max_idle_gap_days"`
 	RepeatedCases     int             `json:"cases_with_repeated_activity"`
 	RepeatedActivity  []ActivityCases `json:"repeated_activity_cases"`
 	ImmediateSelfLoop []ActivityCases `json:"immediate_self_loop_cases"`
 	Units             Perspectives    `json:"units"`
 
-	Actors          Perspectives `json:"actors,omitempty"`
-	Orphans         int          `json:"events_outside_cases"`
-	OutsideCalendar int          `json:"events_outside_calendar"` // their working time is unknown
-	LeftOut         int          `json:"events_left_out"`         // with transitions that the mapping excludes
-	Due             *Deadline    `json:"deadline,omitempty"`
-	Details         []CaseDetail `json:"case,omitempty"`
-	// Dates is how the log writes dates, unless it follows RFC 3339.
+	Actors  Perspectives `json:"actors,omitempty"`
+	Orphans int          `json:"events_outside_cases"`
+	// events on dates that the calendar does not cover, whose working time is unknown
+	OutsideCalendar int `json:"events_outside_calendar"`
+	// events that were ignored because the mapping excludes their lifecycle transition
+	LeftOut int          `json:"events_left_out"`
+	Due     *Deadline    `json:"deadline,omitempty"`
+	Details []CaseDetail `json:"case,omitempty"`
+	// Dates is the order of day, month and year in the log. It is empty for the standard order, yyyy-mm-dd.
 	Dates DateOrder `json:"dates,omitempty"`
 	Times TimeStats `json:"-"`
-	// IsNewestFirst reports that the log lists the newest event first, and that its cases were read backwards.
+	// IsNewestFirst reports whether the log lists the newest event first, so that the events of each case were read in
+	// reverse.
 	IsNewestFirst bool `json:"-"`
 }
 
-// TimeStats describes how well the times of a log could be parsed.
+// TimeStats counts how many of the timestamps in a log could be parsed, and how many could not. It keeps the first
+// unreadable timestamp, if any, as an example for error messages.
 type TimeStats struct {
-	Local      bool // some have no offset
+	Local      bool // at least one time has no UTC offset
 	Read       int
-	Unreadable int // included in Figures.Untimed
+	Unreadable int // times that could not be parsed; an event with such a time also counts in Figures.Untimed
 	First      *BadTime
 }
 
-// BadTime is a time that could not be parsed.
+// BadTime is the error for a time in a log that could not be parsed. Time is the text as written, and Case is the ID of
+// the case that contains it.
 type BadTime struct {
-	Line int // in the file; 0 if unknown
+	Line int // the line number in the file, or 0 if unknown
 	Case string
 	Time string
 }
 
-// Text returns the message in both languages.
+// Text returns the error message in Vietnamese and English.
 func (u *BadTime) Text() i18n.Text {
 	where := i18n.T("case %s", u.Case)
 	if u.Line > 0 {
@@ -67,21 +76,28 @@ func (u *BadTime) Text() i18n.Text {
 
 func (u *BadTime) Error() string { return u.Text().EN }
 
-// ActivityCases is a number of cases for an activity.
+// ActivityCases counts the cases in which one activity was repeated.
 type ActivityCases struct {
 	Activity string `json:"activity"`
 	Cases    int    `json:"cases"`
 }
 
-// Deadline compares the last event of each case with the attribute that holds its due date.
+// Deadline says how many cases in a log finished late. The latest event of each case is compared with the due date that
+// the log gives in Attribute. Margin summarises the due date minus the time of the latest event, which is negative for
+// a late case.
 type Deadline struct {
 	Attribute string        `json:"attribute"`
-	Cases     int           `json:"cases"` // with a deadline and a timed event
-	Late      int           `json:"late"`  // whose last event is after the deadline
+	Cases     int           `json:"cases"` // cases that have both a due date and an event with a time
+	Late      int           `json:"late"`  // cases whose latest event is after the due date
 	Margin    SampleSummary `json:"margin_days"`
 }
 
-// Perspective holds the handover figures under one rule for who held the cases.
+// Perspective holds statistics on how the cases in a log passed between units. A log may name units in several ways,
+// such as by team or by department, so each UnitRule gives a separate Perspective.
+//
+// A visit is a run of consecutive events in one unit, and a handover is a change of unit. A return is a visit to a unit
+// that had the case before. A ping-pong is three visits of the form A-B-A. Windows counts all ping-pongs, and Disjoint
+// counts only ping-pongs that share no handover.
 type Perspective struct {
 	Name string `json:"-"`
 
@@ -90,7 +106,7 @@ type Perspective struct {
 	Missing          int            `json:"events_missing_unit"`
 	Handovers        int            `json:"handovers_total"`
 	MaxHandovers     int            `json:"max_handovers"`
-	MaxHandoversCase string         `json:"max_handovers_case"` // among equals, the first in the file
+	MaxHandoversCase string         `json:"max_handovers_case"` // the first case in the file that has MaxHandovers
 	PerCase          Histogram      `json:"handovers_per_case_histogram"`
 	Returning        int            `json:"cases_with_return"`
 	Returns          int            `json:"returns_total"`
@@ -101,62 +117,69 @@ type Perspective struct {
 	PingPongPairs    []PingPongPair `json:"strict_pingpong_pairs"`
 	Longest          Histogram      `json:"longest_alternation_histogram"`
 	Pairs            []HandoverPair `json:"handover_pairs"`
-	// Holding is the time from the first event of a visit to that of the next.
+	// Holding summarises how long a unit kept a case, from the first event of its visit to the first event of the next
+	// visit.
 	Holding SampleSummary `json:"holding_seconds"`
-	// Working is the same in working time.
+	// Working is like Holding, but counts only working time. It is nil if the analysis has no calendar.
 	Working *SampleSummary `json:"holding_working_seconds,omitempty"`
 }
 
-// PingPongPair counts the A-B-A windows between two units, with A < B.
+// PingPongPair counts how often a case went from one of two units to the other and straight back. Count includes both
+// A-B-A and B-A-B. A is the name that sorts first.
 type PingPongPair struct {
 	A     string `json:"a"`
 	B     string `json:"b"`
 	Count int    `json:"count"`
 }
 
-// HandoverPair counts the handovers from one unit to another.
+// HandoverPair counts how often a case passed directly from one unit to another.
 type HandoverPair struct {
 	From  string `json:"from"`
 	To    string `json:"to"`
 	Count int    `json:"count"`
 }
 
-// CaseRow holds the figures of one case in one perspective.
+// CaseRow holds the statistics of one case under one [UnitRule]. It becomes a row of the table of cases that the user
+// can ask for.
 type CaseRow struct {
 	Case     string
 	Events   int
-	WithUnit int // events that name a unit
+	WithUnit int // the number of events that name a unit
 	WalkStats
 }
 
-// CaseDetail lists the events and visits of one case.
+// CaseDetail lists the events of one case, and its visits (runs of consecutive events in one unit). It is produced when
+// the user asks to analyse a single case.
 type CaseDetail struct {
 	Case   string                 `json:"case"`
 	Events []CaseEvent            `json:"events"`
-	Visits map[string][]CaseVisit `json:"visits"` // by perspective
+	Visits map[string][]CaseVisit `json:"visits"` // by the name of the UnitRule that identified the units
 }
 
-// CaseEvent is an event of a CaseDetail. Events are in the order that AnalysisOptions ask for.
+// CaseEvent is one event in a CaseDetail. The events are sorted by time, unless AnalysisOptions.FileOrder is set.
 type CaseEvent struct {
-	Event    int    `json:"event"` // position in the trace in file order, from 0
+	Event    int    `json:"event"` // the event's position within its case in the file, from 0
 	At       string `json:"at,omitempty"`
 	Activity string `json:"activity"`
 }
 
-// CaseVisit is a visit of a CaseDetail.
+// CaseVisit describes one visit in a CaseDetail: a run of consecutive events in the same unit. Distance is the number
+// of visits since the unit last had the case, or 0 if this is not a return. PingPong is true if the case came straight
+// back, as in A-B-A.
 type CaseVisit struct {
-	Unit     string   `json:"unit"`
-	Event    int      `json:"event"` // the event that begins it
-	At       string   `json:"at,omitempty"`
-	Distance int      `json:"return_distance,omitempty"`
-	PingPong bool     `json:"strict_pingpong,omitempty"`
-	Holding  *Decimal `json:"holding_seconds,omitempty"` // nil for the last visit, or if unknown
+	Unit     string `json:"unit"`
+	Event    int    `json:"event"` // the CaseEvent.Event of the visit's first event
+	At       string `json:"at,omitempty"`
+	Distance int    `json:"return_distance,omitempty"`
+	PingPong bool   `json:"strict_pingpong,omitempty"`
+	// the time until the next visit; nil for the last visit, or if unknown
+	Holding *Decimal `json:"holding_seconds,omitempty"`
 }
 
-// Decimal is a float64 whose JSON always looks like a floating-point number.
+// Decimal is a float64 that is never written in JSON as an integer. For example, 3 is written as 3.0.
 type Decimal float64
 
-// MarshalJSON writes 0 as 0.0.
+// MarshalJSON writes the number as a float64 would be written, but adds ".0" if the result would look like an integer.
 func (f Decimal) MarshalJSON() ([]byte, error) {
 	b, err := json.Marshal(float64(f))
 	if err != nil {
@@ -168,13 +191,14 @@ func (f Decimal) MarshalJSON() ([]byte, error) {
 	return b, nil
 }
 
-// Histogram counts how often each number occurred. It has no zero counts.
+// Histogram maps each value to the number of times that it occurred. Values that never occurred are absent.
 type Histogram map[int]int
 
-// Keys returns the numbers that occurred, ascending.
+// Keys returns the values that occurred, in ascending order.
 func (c Histogram) Keys() []int { return slices.Sorted(maps.Keys(c)) }
 
-// MarshalJSON writes an object with its keys in numeric order.
+// MarshalJSON writes a JSON object whose keys are in numeric order. The default encoding of a map would put "10" before
+// "2".
 func (c Histogram) MarshalJSON() ([]byte, error) {
 	b := []byte{'{'}
 	for i, k := range c.Keys() {
@@ -187,15 +211,16 @@ func (c Histogram) MarshalJSON() ([]byte, error) {
 	return append(b, '}'), nil
 }
 
-// Perspectives is a list of perspectives in the order of their rules.
+// Perspectives holds one Perspective for each UnitRule, in the order of the rules.
 type Perspectives []*Perspective
 
-// MarshalJSON writes an object keyed by name that keeps the order of the list.
+// MarshalJSON writes a JSON object with one member for each perspective, keyed by the perspective's name. The members
+// keep the order of the list.
 func (u Perspectives) MarshalJSON() ([]byte, error) {
 	var out bytes.Buffer
 	enc := json.NewEncoder(&out)
-	// The caller's encoder escapes the result if it wants to, but cannot undo an escape. cli.NewJSONEncoder wants none,
-	// so that a unit named R&D is written as it is.
+	// Do not escape HTML, so that a unit named R&D can be written unchanged. The caller's encoder can still add
+	// escapes, but could not remove them.
 	enc.SetEscapeHTML(false)
 
 	out.WriteByte('{')
@@ -216,8 +241,8 @@ func (u Perspectives) MarshalJSON() ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-// SampleSummary describes a sample. Quantiles use the nearest rank: the smallest value with at
-// least that share of the sample at or below it.
+// SampleSummary gives the count, range, mean and percentiles of a set of durations. Percentiles use the nearest-rank
+// method, without interpolation. For example, P50 of 1, 2, 3 and 4 is 2.
 type SampleSummary struct {
 	N    int     `json:"n"`
 	Min  Decimal `json:"min"`
@@ -235,13 +260,14 @@ type SampleSummary struct {
 // sample is a list of durations in microseconds.
 type sample []int64
 
-// Units of a summary, in microseconds.
+// The units that sample.summary can report in, as numbers of microseconds.
 const (
 	second = 1_000_000
 	day    = 86_400 * second
 )
 
-// summary sorts the sample and describes it in the given unit.
+// summary returns the range, mean and percentiles of the durations in s, which it sorts in place. The durations are in
+// microseconds, and the results are divided by unit. For example, a unit of 1,000,000 gives seconds.
 func (s sample) summary(unit int64) SampleSummary {
 	if len(s) == 0 {
 		return SampleSummary{}
@@ -270,7 +296,8 @@ func (s sample) summary(unit int64) SampleSummary {
 	}
 }
 
-// sum returns the exact total, which can exceed an int64 when durations span millennia.
+// sum returns the exact total of the durations, in microseconds. It uses a big.Int because the total can overflow an
+// int64 if a log's dates span thousands of years.
 func (s sample) sum() *big.Int {
 	var whole, rest int64
 	for _, v := range s {
@@ -281,13 +308,14 @@ func (s sample) sum() *big.Int {
 	return sum.Add(sum.Mul(sum, big.NewInt(second)), big.NewInt(rest))
 }
 
-// ratio returns the float nearest to a/b.
+// ratio returns a/b, rounded to the nearest float64.
 func ratio(a, b *big.Int) Decimal {
 	f, _ := new(big.Rat).SetFrac(a, b).Float64()
 	return Decimal(f)
 }
 
-// MarshalJSON writes only the size of an empty sample, which has no quantiles.
+// MarshalJSON writes {"n":0} for an empty sample, which has no range, mean or percentiles. Otherwise it writes all
+// fields.
 func (s SampleSummary) MarshalJSON() ([]byte, error) {
 	if s.N == 0 {
 		return []byte(`{"n":0}`), nil

@@ -9,42 +9,46 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// Finding is a part of a case in which work looped or stalled, found by the same detectors that
-// read motcua's journals. It assigns no blame: the procedure may require it.
+// Finding reports that a case in an event log went round in a loop or stalled. It comes from the same detectors that
+// motcua runs on its own journals. A finding does not imply blame, because the other system's procedure may require the
+// loop or the wait.
 type Finding struct {
 	Case        string `json:"case"`
-	Indicator   string `json:"indicator"` // its id in the framework
+	Indicator   string `json:"indicator"` // the ID, in the indicator set, of the detection rule that matched
 	Perspective string `json:"unit_key"`
 	// Units are the units involved.
 	Units []string `json:"units"`
-	// Events are the positions, from 0, of the events that prove it, in the order that
-	// Options ask for. A log of these events alone shows the finding too.
+	// Events identifies the events that prove the finding. A log with only these events would give the finding too.
+	// Each element is a position within the case, from 0, after the events have been put in order for the analysis.
 	Events []int `json:"events"`
-	// Working is the working time lost from From to To. It is null if the calendar does not
-	// cover those years.
+	// From and To bound the period of the finding. Working is the working time that was lost in that period. It is null
+	// if the calendar does not cover From or To.
 	From       time.Time         `json:"from"`
 	To         time.Time         `json:"to"`
 	Working    *Decimal          `json:"working_seconds"`
 	Parameters map[string]string `json:"parameters"`
 }
 
-// finder builds the history of one case in one perspective and runs the detectors on it.
-// A nil finder does nothing.
+// finder detects loops and stalls in the cases of an event log, one case at a time. For each case, call begin, then
+// observe for each event, and then flush. These methods do nothing on a nil finder, which is used when the user has not
+// asked for findings.
 type finder struct {
 	system              finding.ForeignSystem
 	caseID, perspective string
 	trace               *finding.Trace
-	events              []evidence // for each history entry
-	named               int        // the position of the last event that named a unit
+	events              []evidence // one element for each event in trace
+	named               int        // the position of the latest event that named a unit
 	assignee            string
 	found               []Finding
 	err                 error
 }
 
-// evidence is the position of an event in its case, and that of the event which named its unit.
+// evidence holds two positions within a case: that of an event, and that of the event which named the unit holding the
+// case at the time. A [Finding] cites both, because an event need not name a unit itself.
 type evidence struct{ event, named int }
 
-// begin starts a case.
+// begin resets f for a new case. It takes the case's ID, and the name of the [UnitRule] that tells each event's unit.
+// Both are copied into each [Finding].
 func (f *finder) begin(name, perspective string) {
 	if f != nil {
 		f.caseID = name
@@ -55,13 +59,15 @@ func (f *finder) begin(name, perspective string) {
 	}
 }
 
-// start begins an empty history.
+// start discards the events that f has collected, and begins an empty trace.
 func (f *finder) start() {
 	f.trace = finding.NewTrace(f.system)
 	f.events = f.events[:0]
 }
 
-// restart starts a new history within a case, so that no finding spans this point.
+// restart collects the findings for the events seen so far, and then forgets those events and the current unit. No
+// finding can therefore span this point in the case. It is called for an event without a unit, under the policy
+// [BreakAtMissing].
 func (f *finder) restart() {
 	if f != nil {
 		f.find()
@@ -70,18 +76,22 @@ func (f *finder) restart() {
 	}
 }
 
-// maxHistoryEvents bounds the length of one history. Detectors compare each handover
-// with all earlier ones, and a log may treat a year of work as one case.
+// maxHistoryEvents is the most events that the detectors examine together. A longer case is split into parts of this
+// size. The limit is needed because the detectors compare each handover with all earlier handovers, and a log may treat
+// a year of work as one case.
 const maxHistoryEvents = 1000
 
-// observe adds an event and the unit that holds the case from then on; "" keeps the
-// current holder. An event without an instant proves nothing and is ignored. One that is
-// earlier than its predecessor gets the predecessor's instant.
+// observe records the next event of the case, for the detection of loops and stalls. It takes the event's index within
+// the case, and the unit that holds the case after the event. An empty unit means that the unit is unchanged.
+//
+// An event without a time is ignored. An event that is dated before the previous event is given the previous event's
+// time. Any error is kept in f.err, and returned by flush.
 func (f *finder) observe(position int, event *timedEvent, unit string) {
 	if f == nil || !event.timed || f.err != nil {
 		return
 	}
-	// While no unit holds the case, there is no earlier event to cite for the holder, so the event cites itself.
+	// Remember which event named the current unit, so that a finding can cite it as evidence. Until some event names a
+	// unit, each event cites only itself.
 	if unit != "" || f.assignee == "" {
 		f.assignee = unit
 		f.named = position
@@ -95,7 +105,7 @@ func (f *finder) observe(position int, event *timedEvent, unit string) {
 	f.err = f.trace.Observe(time.UnixMicro(event.at).UTC(), event.activity, f.assignee)
 }
 
-// find collects the findings of the current history.
+// find runs the detectors of loops and stalls on the events in f.trace, and appends the results to f.found.
 func (f *finder) find() {
 	for _, detected := range f.trace.Findings() {
 		out := Finding{
@@ -111,15 +121,16 @@ func (f *finder) find() {
 			out.Parameters[parameter.Name] = parameter.Value
 		}
 
-		// A party may have no unit, as when a case lies idle before any event has named one, and is then left out.
-		// Trimming turns unnamedUnit back into the empty name.
+		// Skip a party without a unit, which occurs if a case is idle before any event has named a unit. TrimSpace
+		// turns unnamedUnit back into the empty name.
 		for _, party := range detected.Parties {
 			if party.Unit != "" {
 				out.Units = append(out.Units, strings.TrimSpace(party.Unit))
 			}
 		}
 
-		// The cited events must show the finding by themselves, so each comes with the event that named its unit.
+		// With each cited event, also cite the event that named its unit, so that the cited events alone show the
+		// finding.
 		for _, seq := range detected.Evidence {
 			cited := f.events[seq-1]
 			out.Events = append(out.Events, cited.named, cited.event)
@@ -127,7 +138,8 @@ func (f *finder) find() {
 		slices.Sort(out.Events)
 		out.Events = slices.Compact(out.Events)
 
-		// Outside the calendar's years the working time is unknown, and nil keeps that apart from no time lost.
+		// Working time is unknown for dates that the calendar does not cover. Leave Working nil then, because 0 would
+		// mean that no time was lost.
 		cal := f.system.Hours
 		if cal.Covers(cal.DateOf(detected.From)) && cal.Covers(cal.DateOf(detected.To)) {
 			out.Working = new(Decimal(detected.Lost.Microseconds()) / second)
@@ -136,7 +148,8 @@ func (f *finder) find() {
 	}
 }
 
-// flush ends the case and passes its findings to a callback.
+// flush runs the detectors at the end of a case, and passes each of the case's findings to the callback. It returns the
+// first error from the callback or from an earlier call to observe.
 func (f *finder) flush(to func(Finding) error) error {
 	if f == nil {
 		return nil
@@ -150,11 +163,13 @@ func (f *finder) flush(to func(Finding) error) error {
 	return f.err
 }
 
-// unnamedUnit is the id that a history gives the empty unit under MissingAsUnit. Unit names
-// are trimmed, so it cannot collide with one.
+// unnamedUnit is the name that the detectors see for the placeholder unit of [MissingAsUnit]. That unit's real name is
+// "", which the detectors would read as no unit at all. A single space cannot collide with another unit, because unit
+// names are trimmed.
 const unnamedUnit = " "
 
-// assignee returns the id of a unit in a history, or "" for noUnit.
+// assignee returns the name by which the detectors of loops and stalls know a unit. To them, "" means that an event has
+// no unit, so that is the result for noUnit. A unit whose real name is empty gets the stand-in unnamedUnit.
 func (r *unitCounter) assignee(u UnitIndex) string {
 	if u == noUnit {
 		return ""

@@ -14,16 +14,17 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// interner keeps one copy of short, recurring strings. It also normalises them to NFC,
-// so that a name is the same however a program encoded its accents.
+// interner saves memory by keeping one shared copy of each short string, such as an activity name that occurs in many
+// events. It also normalises strings to Unicode NFC, so that names compare equal however their accents were encoded.
 type interner map[string]string
 
 const (
-	maxInterned    = 1 << 14 // the most strings kept
-	maxInternedLen = 64      // the longest string kept, in bytes
+	maxInterned    = 1 << 14 // the maximum number of strings kept
+	maxInternedLen = 64      // the maximum length of a kept string, in bytes
 )
 
-// intern returns the shared copy of a text. It does not retain a longer string that contains the text.
+// intern returns text in Unicode NFC, reusing an earlier copy if there is one. The result never points into the memory
+// of text, so it does not keep a larger string, such as a whole CSV line, from being garbage collected.
 func (in interner) intern(text string) string {
 	if shared, ok := in[text]; ok {
 		return shared
@@ -37,14 +38,16 @@ func (in interner) intern(text string) string {
 	return shared
 }
 
-// keySet tracks which event attribute keys are wanted and which have occurred.
+// keySet decides which event attributes a log reader should keep, and remembers which attribute keys have occurred in
+// the file. It backs [Log.Keys] and [Log.Has].
 type keySet struct {
-	only   []string            // the wanted keys; nil means all
-	seen   []bool              // indexed like only
-	others map[string]struct{} // the other keys that occurred
+	only   []string            // the keys to keep; nil means all
+	seen   []bool              // for each key in only, whether it has occurred
+	others map[string]struct{} // the keys that have occurred and are not in only
 }
 
-// Bounds on the number and length of the keys that a keySet remembers.
+// A [keySet] remembers the attribute keys that occur in a log. These limits on the number of keys, and on their length
+// in bytes, bound the memory that this takes. They do not apply to keys that the caller has asked for.
 const (
 	maxKeys   = 10_000
 	maxKeyLen = 1 << 10
@@ -54,7 +57,8 @@ func newKeySet(only []string) *keySet {
 	return &keySet{only: only, seen: make([]bool, len(only)), others: map[string]struct{}{}}
 }
 
-// note records a key and reports whether it is wanted.
+// note records that an attribute key has occurred in the file, and reports whether the reader should keep that
+// attribute.
 func (k *keySet) note(key string) bool {
 	for i, o := range k.only {
 		if key == o {
@@ -87,8 +91,8 @@ func (k *keySet) sorted() []string {
 	return slices.Compact(keys)
 }
 
-// decompress returns the content of a log within the limits, gunzipped if it starts with
-// the gzip magic number.
+// decompress returns a reader for the content of a log file. If the file begins with the gzip magic number, the reader
+// decompresses it. The reader fails if the content exceeds l.Total bytes, or if it expands by more than l.Ratio.
 func decompress(r io.Reader, l Limits) (io.Reader, error) {
 	br := bufio.NewReaderSize(r, 64<<10)
 	head, err := br.Peek(2)
@@ -106,8 +110,8 @@ func decompress(r io.Reader, l Limits) (io.Reader, error) {
 	return &limitedReader{r: &gunzip{z: z, packed: packed, ratio: l.Ratio}, left: l.Total, total: l.Total}, nil
 }
 
-// countingReader counts the bytes read. It is an io.ByteReader, so that gzip does not
-// add a buffer and read ahead.
+// countingReader counts the compressed bytes that gzip has consumed. It implements io.ByteReader, because gzip would
+// otherwise add its own buffer and read ahead.
 type countingReader struct {
 	r *bufio.Reader
 	n int64
@@ -128,7 +132,9 @@ func (c *countingReader) ReadByte() (byte, error) {
 	return b, nil
 }
 
-// gunzip converts decompression errors to *Error and stops a decompression bomb.
+// gunzip is a reader that decompresses a gzip file and guards against decompression bombs. Once it has produced
+// ratioThreshold bytes, it fails if the output is more than ratio times the size of the input. It reports failures as
+// [*Error].
 type gunzip struct {
 	z      *gzip.Reader
 	packed *countingReader
@@ -136,7 +142,7 @@ type gunzip struct {
 	ratio  int64
 }
 
-// ratioThreshold is the number of bytes that may come out before Limits.Ratio applies.
+// ratioThreshold is the number of decompressed bytes after which Limits.Ratio is enforced.
 const ratioThreshold = 16 << 20
 
 func (g *gunzip) Read(p []byte) (int, error) {
@@ -161,7 +167,7 @@ type limitedReader struct {
 }
 
 func (l *limitedReader) Read(p []byte) (int, error) {
-	if int64(len(p)) > l.left+1 { // one extra byte shows whether the limit is exceeded
+	if int64(len(p)) > l.left+1 { // read one byte past the limit, to see whether the file exceeds it
 		p = p[:l.left+1]
 	}
 
@@ -173,9 +179,9 @@ func (l *limitedReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// recordLimiter bounds the bytes read for one record, give or take a buffer, because the
-// CSV and JSON decoders would buffer a record of any length. Its user resets left before
-// each record.
+// recordLimiter is a reader that limits the size of one CSV record or JSON value, because the standard decoders would
+// buffer any amount. The caller must reset left to limit before it decodes each record. The limit is approximate,
+// because the decoders read ahead.
 type recordLimiter struct {
 	r           io.Reader
 	left, limit int

@@ -9,16 +9,18 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// hasOffset reports whether a text that parseInstant accepts has an offset.
+// hasOffset reports whether a time ends in a UTC offset, such as Z or +07:00. The time must be one that parseInstant
+// accepts.
 func hasOffset(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:30:00"):], "Z+-") }
 
-// parseInstant parses a time strictly and returns microseconds since 1970 UTC. It accepts RFC 3339
-// with T or a space before the time, a fraction of up to nine digits, and an offset written Z,
-// +01:00 or +0100. Without an offset the time is local. Anything finer than a microsecond is
-// truncated.
+// parseInstant parses an RFC 3339 time, such as 2026-03-02T08:30:00+07:00, and returns microseconds since the Unix
+// epoch. If the time has no offset, it is read in the zone given by the local parameter.
+//
+// A space may replace the T, and the offset may lack its colon. Seconds are required. Their fraction may have up to
+// nine digits, and is truncated to microseconds.
 func parseInstant(s string, local calendar.Zone) (micros int64, ok bool) {
-	// calendar.ParseMicros would accept a time without seconds, and a t or z in lower case. XML Schema, which defines
-	// the dates of XES, allows none of these, and hasOffset relies on the seconds and on the capital Z.
+	// Reject a time without seconds, and a lower-case t or z, which calendar.ParseMicros would accept. XML Schema,
+	// which defines the dates in XES, does not allow them, and hasOffset relies on the seconds and on a capital Z.
 	const secondsEnd = len("2026-03-02T08:30:00")
 	if len(s) < secondsEnd || s[16] != ':' {
 		return 0, false
@@ -35,7 +37,7 @@ func parseInstant(s string, local calendar.Zone) (micros int64, ok bool) {
 		return 0, false
 	}
 
-	// An offset written +0100 gets its colon.
+	// Turn an offset such as +0100 into +01:00.
 	if len(s) == offsetStart+len("+0100") {
 		colon := offsetStart + len("+01")
 		s = s[:colon] + ":" + s[colon:]
@@ -47,13 +49,14 @@ func parseInstant(s string, local calendar.Zone) (micros int64, ok bool) {
 // "dd/mm/yyyy". The zero value is the standard yyyy-mm-dd.
 type DateOrder string
 
-// dateOrders lists the supported orders. If several fit a column equally well, the first
-// wins: in Viet Nam the day precedes the month. All but the standard order also take a year of
-// two digits.
+// dateOrders lists the supported orders of day, month and year. If several orders fit a column equally well, the
+// earliest in this list is chosen. Day-first precedes month-first, because that is the custom in Viet Nam. Every order
+// except the standard order ("") also accepts a two-digit year.
 var dateOrders = []DateOrder{"", "dd/mm/yyyy", "mm/dd/yyyy", "yy/mm/dd", "yyyy/dd/mm"}
 
-// ParseDateOrder parses an order as people write it: dd/mm/yyyy, MM-DD-YYYY or d.m.yyyy hh:mm. Everything from the
-// first h on is taken for the time of day and ignored.
+// ParseDateOrder parses a date format that a user has typed, such as dd/mm/yyyy, MM-DD-YYYY or d.m.yyyy hh:mm, and
+// returns its order of day, month and year. Separators are ignored, and so is the time of day, which starts at the
+// first h. The boolean result is false if the order is not supported.
 func ParseDateOrder(s string) (DateOrder, bool) {
 	date, _, _ := strings.Cut(strings.ToLower(s), "h")
 	var initials []byte // d, m and y, in the order in which they first occur
@@ -66,7 +69,7 @@ func ParseDateOrder(s string) (DateOrder, bool) {
 
 	switch string(initials) {
 	case "ymd":
-		if strings.Count(date, "y") == 2 { // the standard order takes no year of two digits
+		if strings.Count(date, "y") == 2 { // the standard order does not accept a two-digit year
 			return "yy/mm/dd", true
 		}
 		return "", true
@@ -80,9 +83,9 @@ func ParseDateOrder(s string) (DateOrder, bool) {
 	return "", false
 }
 
-// reformat rewrites a time in the form that parseInstant accepts: 2/3/2026 8:05 becomes
-// 2026-03-02T08:05:00, and a date alone becomes its midnight. It returns false if s is
-// not a time in this order.
+// reformat converts a date and time to the standard form, which [parseInstant] accepts. The receiver gives the order of
+// day, month and year in the input. For example, with dd/mm/yyyy, "2/3/2026 8:05" becomes "2026-03-02T08:05:00". A date
+// without a time means midnight. The boolean result is false if the input is not a valid time in that order.
 func (o DateOrder) reformat(s string) (string, bool) {
 	date, timeOfDay := splitDateAndTime(s)
 	date, ok := o.reformatDate(date)
@@ -94,17 +97,19 @@ func (o DateOrder) reformat(s string) (string, bool) {
 		return "", false
 	}
 
-	// So far only the lengths of the parts have been checked.
+	// Check that the date and the time exist, because the calls above check only the lengths of their parts.
 	text := date + "T" + timeOfDay
 	_, ok = parseInstant(text, calendar.Zone{})
 	return text, ok
 }
 
-// splitDateAndTime separates the date from the time of day, which may come first or be absent.
+// splitDateAndTime splits a text such as "2/3/2026 08:05" into its date and its time of day. The time may also come
+// first, as in "08:05 2/3/2026". If there is only a date, timeOfDay is empty.
 func splitDateAndTime(s string) (date, timeOfDay string) {
 	s = strings.TrimSpace(s)
 	separator := strings.IndexAny(s, " Tt")
-	if separator >= 0 && strings.HasSuffix(strings.ToLower(s[:separator]), "oc") { // the t of Oct
+	// this is the t of "Oct", not a separator
+	if separator >= 0 && strings.HasSuffix(strings.ToLower(s[:separator]), "oc") {
 		separator = strings.IndexByte(s, ' ')
 	}
 
@@ -113,13 +118,15 @@ func splitDateAndTime(s string) (date, timeOfDay string) {
 		date = strings.TrimSuffix(s[:separator], ",")
 		timeOfDay = strings.TrimSpace(s[separator+1:])
 	}
-	if strings.ContainsAny(date, ":h") { // 08:05 2/3/2026, the Vietnamese order
+	if strings.ContainsAny(date, ":h") { // the time comes first, as is common in Viet Nam
 		return timeOfDay, date
 	}
 	return date, timeOfDay
 }
 
-// reformatDate rewrites a date in this order as yyyy-mm-dd. It does not check that the date exists.
+// reformatDate converts a date to yyyy-mm-dd. The receiver gives the order of day, month and year in the input. For
+// example, with dd/mm/yyyy, both "9/3/2026" and "09-Mar-26" become "2026-03-09". The boolean result is false if the
+// text does not have three parts of the right lengths. reformatDate does not check that the date exists.
 func (o DateOrder) reformatDate(date string) (string, bool) {
 	parts := strings.FieldsFunc(date, func(r rune) bool { return r == '-' || r == '/' || r == '.' })
 	if len(parts) != 3 {
@@ -146,14 +153,15 @@ func (o DateOrder) reformatDate(date string) (string, bool) {
 		day = parts[2]
 	}
 
-	// The standard order takes no year of two digits. It wins ties in detection, so it would claim 02/03/26 for 2002.
+	// Do not accept a two-digit year in the standard order, yyyy-mm-dd. That order is preferred when a file's order is
+	// guessed, so 02/03/26 would be read as a date in 2002.
 	if len(year) == 2 && o != "" {
-		// A year that is not a number keeps its two characters, and is refused by its length below.
+		// A year that is not a number stays two characters long, so the length check below rejects it.
 		if n, err := strconv.ParseUint(year, 10, 8); err == nil {
 			year = strconv.Itoa(calendar.FullYear(int(n)))
 		}
 	}
-	if named, err := time.Parse("Jan", month); err == nil { // 09-Mar-26, as spreadsheets and databases write
+	if named, err := time.Parse("Jan", month); err == nil { // spreadsheets and databases write dates such as 09-Mar-26
 		month = strconv.Itoa(int(named.Month()))
 	}
 
@@ -163,17 +171,18 @@ func (o DateOrder) reformatDate(date string) (string, bool) {
 	return year + "-" + padToTwoDigits(month) + "-" + padToTwoDigits(day), true
 }
 
-// reformatTimeOfDay rewrites a time of day, such as 8h05 or 8:05 PM, as hh:mm:ss with its fraction and offset, if it
-// has them. An empty text is midnight. It does not check that the time exists.
+// reformatTimeOfDay converts a time of day to hh:mm:ss. For example, "8h05" becomes "08:05:00", "8:05 PM" becomes
+// "20:05:00", and "" becomes "00:00:00". Any fraction of a second and any UTC offset are kept. The boolean result is
+// false if the hours, minutes or seconds are longer than two characters; their values are not checked.
 func reformatTimeOfDay(timeOfDay string) (string, bool) {
 	timeOfDay = to24Hour(strings.Replace(timeOfDay, "h", ":", 1))
 	offset := ""
 	if i := strings.IndexAny(timeOfDay, "Zz+-"); i >= 0 {
-		offset = strings.ToUpper(timeOfDay[i:]) // parseInstant refuses a z in lower case
+		offset = strings.ToUpper(timeOfDay[i:]) // parseInstant rejects a lower-case z
 		timeOfDay = strings.TrimSpace(timeOfDay[:i])
 	}
 
-	// A part that is absent stays empty, and is padded to 00. The fraction may follow a decimal comma.
+	// A missing part stays empty, and is padded to 00 below. The fraction may follow a decimal comma.
 	hour, rest, _ := strings.Cut(timeOfDay, ":")
 	minute, rest, _ := strings.Cut(rest, ":")
 	seconds, fraction, hasFraction := strings.Cut(strings.Replace(rest, ",", ".", 1), ".")
@@ -187,14 +196,15 @@ func reformatTimeOfDay(timeOfDay string) (string, bool) {
 	return padToTwoDigits(hour) + ":" + padToTwoDigits(minute) + ":" + padToTwoDigits(seconds) + fraction + offset, true
 }
 
-// padToTwoDigits puts zeros before a text of fewer than two bytes.
+// padToTwoDigits adds leading zeros to make s at least two bytes long.
 func padToTwoDigits(s string) string { return "00"[min(len(s), 2):] + s }
 
-// meridiems maps the English and Vietnamese marks of a 12-hour clock to the hour at
-// which they begin.
+// meridiems maps each suffix of a 12-hour time to the hour at which its half of the day begins. SA and CH are
+// Vietnamese for AM and PM.
 var meridiems = map[string]int{"AM": 0, "SA": 0, "PM": 12, "CH": 12}
 
-// to24Hour rewrites 8:05 PM as 20:05 and returns any other text unchanged.
+// to24Hour converts a 12-hour time, such as "8:05 PM", to a 24-hour time, such as "20:05". It returns any other text
+// unchanged.
 func to24Hour(timeOfDay string) string {
 	mark := max(0, len(timeOfDay)-len("PM"))
 	firstHour, isMarked := meridiems[strings.ToUpper(timeOfDay[mark:])]
@@ -213,8 +223,11 @@ func to24Hour(timeOfDay string) string {
 	return strconv.Itoa(firstHour+hour%12) + ":" + strings.TrimSpace(rest)
 }
 
-// normaliseDates rewrites columns in the standard form and returns their date order: the
-// given one, or else the one that fits most cells. Cells that do not fit are unchanged.
+// normaliseDates converts the times in the listed columns to the form 2026-03-02T08:05:00, in place. Cells that cannot
+// be parsed are left unchanged.
+//
+// The caller may specify the order of day, month and year in which the cells are written. If it passes nil,
+// normaliseDates picks the order that fits the most cells. It returns the order that it used.
 func (t *table) normaliseDates(columns []int, given *DateOrder) DateOrder {
 	var order DateOrder
 	if given != nil {
@@ -231,7 +244,8 @@ func (t *table) normaliseDates(columns []int, given *DateOrder) DateOrder {
 	return order
 }
 
-// detectDateOrder returns the first of dateOrders that leaves the fewest cells of the columns unreadable.
+// detectDateOrder guesses the order of day, month and year in the given columns. It returns the order under which the
+// most cells can be parsed. In a tie, the order that comes first in dateOrders wins.
 func (t *table) detectDateOrder(columns []int) DateOrder {
 	countUnreadable := func(order DateOrder) (n int) {
 		for cell := range t.filledCells(columns) {
@@ -256,7 +270,9 @@ func (t *table) detectDateOrder(columns []int) DateOrder {
 	return best
 }
 
-// normalise is reformat with a fast path for text that is already in the standard form.
+// normalise converts a date and time to the form 2026-03-02T08:05:00, and reports whether the text was valid. The
+// receiver gives the order of day, month and year in the text. normalise is [DateOrder.reformat] with a fast path for
+// text that needs no conversion.
 func (o DateOrder) normalise(text string) (string, bool) {
 	if _, ok := parseInstant(text, calendar.Zone{}); ok && o == "" {
 		return text, true
@@ -264,7 +280,8 @@ func (o DateOrder) normalise(text string) (string, bool) {
 	return o.reformat(text)
 }
 
-// isTime reports whether a text is a time in any of the date orders.
+// isTime reports whether text can be read as a date, with or without a time of day, in any supported order of day,
+// month and year.
 func isTime(text string) bool {
 	for _, o := range dateOrders {
 		if _, ok := o.normalise(text); ok {

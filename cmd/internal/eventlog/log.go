@@ -12,19 +12,18 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Log is an event log in any format.
+// Log reads an event log, whatever its file format. Use [Open] to get a Log.
 type Log interface {
-	// Traces yields the cases in file order; scattered cases come in the order of their
-	// first events. A trace is valid until the next is yielded. An error, always an
-	// [*Error], ends the sequence.
+	// Traces yields each case with its events, in the order in which the file introduces the cases. A trace is valid
+	// only until the next trace is yielded. An error ends the sequence, and is always an [*Error].
 	Traces() iter.Seq2[*Trace, error]
-	// Orphans returns the number of events so far that belong to no case.
+	// Orphans returns how many of the events read so far belong to no case.
 	Orphans() int
 	// Keys returns the sorted keys of the event attributes read so far.
 	Keys() []string
-	// Has reports whether an event read so far has the key.
+	// Has reports whether any event read so far has an attribute with the given key.
 	Has(key string) bool
-	// Dates returns how the log writes dates, once it has been read.
+	// Dates returns the order of day, month and year in the log's dates. Call it after reading the traces.
 	Dates() DateOrder
 }
 
@@ -38,8 +37,9 @@ const (
 	OCEL
 )
 
-// Open returns a reader for a log. It detects the format from the name or, failing that,
-// from the first bytes. The caller closes r.
+// Open returns a [Log] that reads an event log from r, and the log's format. The log may be gzipped. The format is
+// chosen by the extension of the file name or, if the extension is unknown, by the first bytes of the content. The
+// caller remains responsible for closing r.
 func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 	o.Limits = o.Limits.withDefaults()
 	in, err := decompress(r, o.Limits)
@@ -49,7 +49,8 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 	br := bufio.NewReaderSize(in, 64<<10)
 	f, ok := formatByExtension[path.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))]
 	if !ok {
-		// Peek clears an error. gzip and the size limit repeat theirs on the next read, and r is trusted to do so too.
+		// Ignore any error from Peek. gzip and the size limit return their errors again on the next read, and r is
+		// expected to do the same.
 		head, _ := br.Peek(512)
 		f = sniff(head)
 	}
@@ -61,24 +62,25 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 		return newOCEL(br, o), OCEL, nil
 	}
 	x := newXESReader(br, o)
-	x.decompressed = true // done above, so the reader must not do it again
+	x.decompressed = true // Open has decompressed the input above, so the reader must not do it again
 	return x, XES, nil
 }
 
-// byteOrderMark is what some programs put before UTF-8 text.
+// byteOrderMark is the marker that some programs write at the start of a UTF-8 file.
 const byteOrderMark = "\xef\xbb\xbf"
 
 func skipByteOrderMark(br *bufio.Reader) {
-	if head, _ := br.Peek(len(byteOrderMark)); string(head) == byteOrderMark { // an error is left to a later read
+	if head, _ := br.Peek(len(byteOrderMark)); string(head) == byteOrderMark { // a later read returns any error
 		_, _ = br.Discard(len(byteOrderMark)) // cannot fail after Peek
 	}
 }
 
-// formatByExtension maps the ends of file names, before any ".gz", to formats.
+// formatByExtension maps file name extensions to formats. Any final ".gz" is removed before the lookup.
 var formatByExtension = map[string]Format{".xes": XES, ".xml": XES, ".csv": CSV, ".json": OCEL, ".jsonocel": OCEL}
 
-// sniff guesses the format from the first bytes: a tag means XES, a brace OCEL, and
-// other text CSV.
+// sniff guesses the format of a log from its first bytes: "<" means XES, "{" means OCEL, and any other text means CSV.
+// It also returns XES for an empty file and for a file that checkMagic rejects; the XES reader then reports the
+// problem.
 func sniff(head []byte) Format {
 	head = bytes.TrimLeft(bytes.TrimPrefix(head, []byte(byteOrderMark)), " \t\r\n")
 	switch {
@@ -90,8 +92,9 @@ func sniff(head []byte) Format {
 	return CSV
 }
 
-// checkMagic returns a helpful error for the commonest files that cannot be read as a
-// log.
+// checkMagic recognises common files that cannot be read as a log, such as a zip archive or UTF-16 text, and returns an
+// error that says what is wrong. It returns nil for any other file. The head parameter holds the first bytes of the
+// content, after gzip decompression.
 func checkMagic(head []byte) *Error {
 	switch {
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
@@ -104,45 +107,46 @@ func checkMagic(head []byte) *Error {
 	return nil
 }
 
-// Options configure a reader. The zero value reads any XES file.
+// Options configures how [Open] reads a log. The zero value keeps all attributes, and uses the default limits and
+// column names.
 type Options struct {
-	Limits Limits // zero fields take the default
-	// Only names the event attributes to keep; nil keeps all. The others are skipped, which
-	// is faster, but Keys still lists them.
+	Limits Limits // zero fields take their values from DefaultLimits
+	// Only lists the event attributes to keep; nil keeps all of them. Skipping the other attributes makes reading
+	// faster. [Log.Keys] still lists the skipped attributes.
 	Only []string
-	// Case names the CSV column with the case id, or the OCEL object type of the cases. The
-	// default is case:concept:name for CSV, and the only type or else "case" for OCEL.
+	// Case says how events are grouped into cases. For CSV it is the column that holds the case ID, by default
+	// case:concept:name. For OCEL it is the type of the objects that are cases. The default is the log's only object
+	// type, or "case" if there are several types.
 	Case string
-	// Instant names the CSV column with the time. The default, and the only choice for XES,
-	// is time:timestamp.
+	// Instant names the CSV column that holds each event's time. The default is time:timestamp.
 	Instant string
-	// Start names the CSV column with the time at which the activity of a row began.
+	// Start, if set, names the CSV column that holds the time at which each activity began.
 	Start string
-	// Deadline names another CSV column that holds times.
+	// Deadline, if set, names the CSV column that holds due dates, so that they are parsed as times too.
 	Deadline string
-	// Dates is how a CSV file writes dates. If nil, it is detected from the whole column.
+	// Dates is the order of day, month and year in a CSV file. If it is nil, the order is detected from the data.
 	Dates *DateOrder
 }
 
-// Limits bound the resources that a file may consume.
+// Limits bounds the resources that reading a log may use, as a defence against malicious files.
 type Limits struct {
-	Token    int   // bytes of one tag, comment or run of text
-	Depth    int   // nesting depth of elements
-	Trace    int   // bytes of the keys and values of one trace
-	Total    int64 // bytes after decompression
-	Buffered int64 // bytes buffered for a log whose cases are scattered
+	Token    int   // bytes in one XML tag, comment or run of text, or in one CSV record or JSON value
+	Depth    int   // nesting depth of XML elements
+	Trace    int   // bytes in the keys and values of one case
+	Total    int64 // bytes in the whole file, after decompression
+	Buffered int64 // bytes held in memory for a CSV or OCEL log
 	Ratio    int64 // decompressed bytes per compressed byte
 }
 
-// DefaultLimits admit every log that we know of. The largest public logs have traces of
-// a few megabytes and compress to a hundredth.
+// DefaultLimits is generous enough for every log that we know of. The largest public logs have cases of a few
+// megabytes, and compress to a hundredth of their size.
 var DefaultLimits = Limits{Token: 1 << 20, Depth: 64, Trace: 64 << 20, Total: 64 << 30, Buffered: 1 << 30, Ratio: 500}
 
-// traceItemOverhead is what each event and each attribute counts towards Limits.Trace besides its text, in bytes.
-// Without it, a trace could have any number of empty ones.
+// traceItemOverhead is the number of bytes that each event and each attribute counts towards Limits.Trace, in addition
+// to its text. Otherwise a case could have any number of empty events or attributes.
 const traceItemOverhead = 64
 
-// withDefaults replaces the limits that are 0 by the defaults.
+// withDefaults returns a copy of l in which each zero field has its value from DefaultLimits.
 func (l Limits) withDefaults() Limits {
 	d := DefaultLimits
 	return Limits{
@@ -151,8 +155,8 @@ func (l Limits) withDefaults() Limits {
 	}
 }
 
-// Error describes what is wrong with a file, and where. Line and Col count from 1, Col
-// in bytes. Both are 0 if there is no position, as in a damaged archive.
+// Error describes what is wrong with a log file, and where. Line and Col start at 1, and Col counts bytes. Both are 0
+// if the error has no position, as for a damaged gzip file.
 type Error struct {
 	Line, Col int
 	text      i18n.Text
@@ -161,7 +165,7 @@ type Error struct {
 
 func (e *Error) Error() string { return e.Text().EN }
 
-// Text returns the message in both languages.
+// Text returns the error message in Vietnamese and English, with the position if it is known.
 func (e *Error) Text() i18n.Text {
 	if e.Line == 0 {
 		return e.text
@@ -172,7 +176,7 @@ func (e *Error) Text() i18n.Text {
 // Unwrap returns the underlying error, if any.
 func (e *Error) Unwrap() error { return e.cause }
 
-// at sets the position of the error and returns it.
+// at sets the error's line and column, and returns e.
 func (e *Error) at(line, col int) *Error {
 	e.Line = line
 	e.Col = col
@@ -182,13 +186,13 @@ func (e *Error) at(line, col int) *Error {
 // newError returns an Error without a position.
 func newError(msg i18n.Msg, args ...any) *Error { return &Error{text: i18n.T(msg, args...)} }
 
-// wrapError returns an Error without a position that wraps cause.
+// wrapError returns an Error that wraps cause and has the message "label: cause". The error has no position.
 func wrapError(cause error, label i18n.Text) *Error {
 	return &Error{text: i18n.T("%s: %s", label, cause), cause: cause}
 }
 
-// Errors that several formats share. Each call returns a new one, because the caller sets
-// its position.
+// Errors that the readers of several formats share. Each function returns a new value, because the caller may set its
+// position.
 
 func errNotUTF8() *Error { return newError("the text is not UTF-8") }
 

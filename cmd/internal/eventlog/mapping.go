@@ -12,30 +12,34 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Mapping describes how to read another system's log. cmd/motcua/docs/reference/event-logs.md documents its file.
+// Mapping says how to interpret another system's event log: which attributes hold the case, the activity, the time and
+// the unit. [ParseMapping] reads a Mapping from a YAML file, whose format is documented in
+// cmd/motcua/docs/reference/event-logs.md.
 type Mapping struct {
-	Calendar string           // name of the calendar; "" leaves it to the caller
-	Offset   *calendar.Offset // of local time; nil means the calendar's
-	Dates    *DateOrder       // of a CSV file; nil means detected from the whole column
+	Calendar string           // the name of the working calendar, or "" for the default
+	Offset   *calendar.Offset // the UTC offset of local time; nil means the calendar's time zone
+	Dates    *DateOrder       // the order of day, month and year in a CSV file; nil means that it is detected
 
-	Activity  []string // attributes that name the activity, joined by "+"
+	Activity  []string // the attributes whose values, joined by "+", name the activity
 	Instant   string
 	Lifecycle string
-	// Transitions are the lifecycle transitions that count, in lower case. If empty, all do.
+	// Transitions selects the events to analyse by the value of their Lifecycle attribute, such as "complete". The
+	// values are in lower case. If Transitions is empty, all events are analysed.
 	Transitions []string
 
-	// Case is the CSV column or OCEL object type of the case. "" leaves it to the caller.
+	// Case is the CSV column or the OCEL object type that identifies a case, or "" for the default.
 	Case string
-	// Units are named rules for who holds a case.
+	// Units lists the rules for finding which unit holds a case at each event.
 	Units []UnitRule
-	// Start is the CSV column with the time at which an activity began, or "".
+	// Start is the CSV column that holds the time at which an activity began, or "".
 	Start string
-	// Deadline is the attribute with a case's due date, or "".
+	// Deadline is the attribute that holds a case's due date, or "".
 	Deadline string
 }
 
-// LoadCalendar returns the named calendar, or else the mapping's, or else plain weekdays,
-// with the mapping's offset. The mapping may be nil.
+// LoadCalendar returns the working calendar with which to analyse a log. It obtains the calendar by passing its name to
+// the load function. An empty name defaults to m.Calendar, and then to "weekdays". If m.Offset is set, that offset
+// replaces the calendar's time zone. The receiver may be nil.
 func (m *Mapping) LoadCalendar(
 	name string, load func(name string) (*calendar.Calendar, error),
 ) (*calendar.Calendar, error) {
@@ -48,7 +52,7 @@ func (m *Mapping) LoadCalendar(
 		return cal, nil
 	}
 
-	// A fixed offset replaces the calendar's zone and all its changes of offset.
+	// Clear the zone's name and its changes of offset, such as daylight saving time, because the offset is now fixed.
 	data := cal.Data()
 	data.Offset = *m.Offset
 	data.Zone = ""
@@ -56,18 +60,18 @@ func (m *Mapping) LoadCalendar(
 	return calendar.New(data)
 }
 
-// positions maps dotted paths to their line and column in the file.
+// positions maps each key of a mapping file, as a dotted path such as "units.team.from", to its line and column.
 type positions map[string][2]int
 
-// MappingError lists all errors of a mapping, one per line.
+// MappingError lists all the problems in a mapping file, one per line.
 type MappingError struct{ text i18n.Text }
 
 func (e *MappingError) Error() string { return e.text.EN }
 
-// Text returns the message in both languages.
+// Text returns the error message in Vietnamese and English.
 func (e *MappingError) Text() i18n.Text { return e.text }
 
-// diagnostics collects the faults of a mapping.
+// diagnostics collects the problems found in a mapping file, so that all of them can be reported together.
 type diagnostics struct {
 	positions positions
 	list      []locatedDiagnostic
@@ -78,7 +82,8 @@ type locatedDiagnostic struct {
 	text      i18n.Text
 }
 
-// add records a fault at a path of the file.
+// add records a problem in a mapping file. The path parameter is the dotted path of the key concerned, such as
+// "units.team.from", or "" for the whole file. The path determines the line and column that are reported.
 func (f *diagnostics) add(path string, msg i18n.Msg, args ...any) {
 	at := f.positions[path]
 	text := i18n.T(msg, args...)
@@ -88,7 +93,8 @@ func (f *diagnostics) add(path string, msg i18n.Msg, args ...any) {
 	f.list = append(f.list, locatedDiagnostic{at[0], at[1], text})
 }
 
-// err returns the faults in file order, or nil if there are none.
+// err returns a [*MappingError] that lists the recorded problems in file order, or nil if there are no problems. Each
+// line begins with the file name, if it is not empty, and the problem's line and column.
 func (f *diagnostics) err(file string) error {
 	if len(f.list) == 0 {
 		return nil
@@ -96,7 +102,7 @@ func (f *diagnostics) err(file string) error {
 	slices.SortStableFunc(f.list, func(a, b locatedDiagnostic) int { return cmp.Or(a.line-b.line, a.col-b.col) })
 	var lines []i18n.Text
 	for _, p := range f.list {
-		where := fmt.Sprintf("%d:%d ", max(p.line, 1), max(p.col, 1)) // a missing key is reported at 1:1
+		where := fmt.Sprintf("%d:%d ", max(p.line, 1), max(p.col, 1)) // a problem without a position is reported at 1:1
 		if file != "" {
 			where = file + ":" + where
 		}
@@ -107,33 +113,41 @@ func (f *diagnostics) err(file string) error {
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
-// UnitRule describes how to read the holding unit from an event. docs/reference/event-logs.md documents
-// it. A rule with only one From attribute reads that attribute as it is.
+// UnitRule says how to find the unit that holds a case from an event in another system's log. The rule takes a text
+// from one of the From attributes. If the text matches Match, it is replaced by the template As. The result is then
+// looked up in Values. Only From is required.
+//
+// For example, Match `^(\w+)-\d+$` with As "$1" turns "A1-07" into "A1", which Values can translate to "Archive".
 type UnitRule struct {
 	Name   string
-	From   []string // attributes; the first with a value counts
+	From   []string // attribute keys; the first attribute that has a value is used
 	Match  *regexp.Regexp
 	As     string
 	Values map[string]string
-	Else   *string // replaces text unknown to Match and Values; nil keeps it
-	// Transitions (in lower case) and Activities restrict the rule to such events. If empty,
-	// all events count.
+	Else   *string // the unit for a text that Match and Values do not recognise; nil keeps the text
+	// Transitions and Activities limit the rule to events with one of these lifecycle transitions (in lower case) and
+	// one of these activities. An empty list allows any value.
 	Transitions []string
 	Activities  []string
 }
 
-// Applies reports whether the rule covers an event with that transition and activity.
+// Applies reports whether the rule should be used for an event with the given lifecycle transition, such as "complete",
+// and the given activity.
 func (u *UnitRule) Applies(transition, activity string) bool {
 	return (len(u.Transitions) == 0 || slices.Contains(u.Transitions, strings.ToLower(transition))) &&
 		(len(u.Activities) == 0 || slices.Contains(u.Activities, activity))
 }
 
-// Text returns the raw text with which an event names its unit, or "".
+// Text returns the attribute value from which the rule derives an event's unit, or "" if there is no such value.
+// [UnitRule.Unit] converts the value to a unit name.
+//
+// Text tries the keys in u.From in order. If there are several keys, it skips placeholder values such as "UNKNOWN". A
+// key with the prefix "case:" refers to an attribute of the whole trace.
 func (u *UnitRule) Text(trace *Trace, event *Event) string {
 	for _, key := range u.From {
 		attrs := event.Attrs
 		if caseKey, isOfCase := strings.CutPrefix(key, "case:"); isOfCase {
-			if _, isColumn := lastText(attrs, key); !isColumn { // a CSV column may have this very name
+			if _, isColumn := lastText(attrs, key); !isColumn { // prefer a CSV column whose name includes the prefix
 				attrs = trace.Attrs
 				key = caseKey
 			}
@@ -147,17 +161,17 @@ func (u *UnitRule) Text(trace *Trace, event *Event) string {
 	return ""
 }
 
-// Unit converts the raw text of an event to a unit name. ok is false if it names no
-// unit.
+// Unit converts an attribute value from [UnitRule.Text] to a unit name, by applying the rule's Match, Values and Else.
+// ok is false if the value or the result is empty, or is a placeholder such as "UNKNOWN".
 func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	text = strings.TrimSpace(text)
-	// A marker such as "-" or "UNKNOWN" means that the event names no unit, so Else must not turn it into one.
+	// Return early for a placeholder such as "-" or "UNKNOWN", so that Else cannot turn it into a unit.
 	if isMissing(plainName(text)) {
 		return "", false
 	}
 
-	// Match rewrites the text, and Values translates the result. The last of them that the rule
-	// has decides whether the text is known, or is left to Else.
+	// Match rewrites the text, and Values then translates the result. If the rule has both, only Values decides whether
+	// Else applies.
 	isKnown := true
 	if u.Match != nil {
 		text, isKnown = u.expandMatch(text)
@@ -174,11 +188,12 @@ func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	}
 
 	text = strings.TrimSpace(text)
-	return text, !isMissing(text) // a rule can yield "" to say that a text names no unit
+	return text, !isMissing(text) // a rule can produce "" to mean that there is no unit
 }
 
-// expandMatch returns the template As, filled in from the match of the text or else of its plain spelling. If
-// neither matches, it returns the text unchanged.
+// expandMatch matches text against the regular expression u.Match, and returns the template u.As with the matched
+// groups filled in. If text does not match, expandMatch tries again with look-alike and invisible characters normalised
+// by plainName. If that fails too, it returns text and false.
 func (u *UnitRule) expandMatch(text string) (expanded string, matched bool) {
 	for _, spelling := range [...]string{text, plainName(text)} {
 		if match := u.Match.FindStringSubmatchIndex(spelling); match != nil {
@@ -188,10 +203,12 @@ func (u *UnitRule) expandMatch(text string) (expanded string, matched bool) {
 	return text, false
 }
 
-// plainName returns what all the spellings of a name have in common if they look the same.
+// plainName normalises a name so that spellings that look the same compare equal. For example, it removes invisible
+// characters and surrounding space, and replaces a Cyrillic о in a Latin word with o.
 func plainName(name string) string { return strings.TrimSpace(i18n.Plain(name)) }
 
-// lookupName returns what a table has for a name or, failing that, for one that looks the same.
+// lookupName returns table[name]. If there is no exact match, it returns the value of a key that looks the same as
+// name, such as a key that differs only by an invisible character. ok is false if no key matches.
 func lookupName(table map[string]string, name string) (value string, ok bool) {
 	value, ok = table[name]
 	if ok || len(table) == 0 {

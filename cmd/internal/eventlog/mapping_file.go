@@ -16,15 +16,16 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Bounds of a mapping file.
+// Limits on a mapping file, which bound the memory that the YAML parser uses.
 const (
 	maxMappingBytes = 256 << 10
 	maxMappingDepth = 32
-	maxMappingPath  = 1 << 10 // the bytes of a key and of the keys above it
+	maxMappingPath  = 1 << 10 // the combined length in bytes of a key and all the keys that enclose it
 )
 
-// ParseMapping parses a mapping file. file is used only in messages. The error is a *MappingError
-// with all errors.
+// ParseMapping parses a YAML mapping file, which says how to interpret another system's event log. The file parameter
+// is the file's name, and is used only in error messages. Any error is a [*MappingError] that lists all the problems
+// found.
 func ParseMapping(file string, b []byte) (*Mapping, error) {
 	r := &mappingReader{
 		m: &Mapping{Activity: []string{"concept:name"}, Instant: "time:timestamp", Lifecycle: "lifecycle:transition"},
@@ -39,6 +40,9 @@ func ParseMapping(file string, b []byte) (*Mapping, error) {
 	return r.m, nil
 }
 
+// mappingReader builds the [Mapping] m from the YAML syntax tree of a mapping file. Its methods record problems in f
+// and carry on, so that all problems can be reported together. Their path parameters are dotted key paths, such as
+// "units.team.from", for error messages.
 type mappingReader struct {
 	m *Mapping
 	f diagnostics
@@ -48,7 +52,8 @@ func (r *mappingReader) addError(path string, msg i18n.Msg, args ...any) {
 	r.f.add(path, msg, args...)
 }
 
-// parse returns the syntax tree of the file, or nil after a fault.
+// parse returns the YAML syntax tree of a mapping file. If the file is too large or is not a single valid YAML
+// document, parse records an error and returns nil.
 func (r *mappingReader) parse(b []byte) ast.Node {
 	const beyondBounds i18n.Msg = "the mapping is larger than 256 KB or nested too deeply"
 	if len(b) > maxMappingBytes {
@@ -59,7 +64,8 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 		r.addError("", "the text is not UTF-8")
 		return nil
 	}
-	// The readers compose the accents in a log's names (NFC), so the mapping's names must be composed too to match.
+	// Normalise accents to NFC, as the log readers do, because otherwise names in the mapping might not match names in
+	// the log.
 	f, err := parseYAML([]byte(i18n.Normalise(string(b))))
 	var syntax yaml.Error
 	switch {
@@ -68,13 +74,14 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 	case errors.Is(err, errLongPath):
 		r.addError("", "a key is longer than 1 KB, together with the keys above it")
 	case errors.As(err, &syntax):
-		if t := syntax.GetToken(); t != nil { // without a token the position is unknown, and the fault is shown at 1:1
+		// without a token the position is unknown, and the error is reported at 1:1
+		if t := syntax.GetToken(); t != nil {
 			r.f.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
 		}
 		r.addError("yaml", "cannot be read: %s", syntax.GetMessage())
-	case err != nil: // such as a panic that parseYAML has caught, which has no position
+	case err != nil: // for example a panic that parseYAML has recovered from, which has no position
 		r.addError("yaml", "cannot be read: %s", err.Error())
-	case len(f.Docs) != 1 || f.Docs[0].Body == nil: // a document of an empty file has no body
+	case len(f.Docs) != 1 || f.Docs[0].Body == nil: // an empty file gives a document without a body
 		r.addError("", "expected exactly one YAML document")
 	default:
 		return f.Docs[0].Body
@@ -87,7 +94,9 @@ var (
 	errLongPath = errors.New("keys too long")
 )
 
-// parseYAML runs the lexer and the parser, and converts their panics on malformed input to an error.
+// parseYAML parses untrusted YAML into a syntax tree. It returns errTooDeep or errLongPath for input that would make
+// the parser use too much memory. The YAML library can panic on malformed input, so parseYAML converts a panic to an
+// error.
 func parseYAML(b []byte) (file *ast.File, err error) {
 	defer func() {
 		if recover() != nil {
@@ -96,7 +105,7 @@ func parseYAML(b []byte) (file *ast.File, err error) {
 		}
 	}()
 
-	// The depth is checked first, because the parser's memory grows with its square.
+	// Check the depth before parsing, because the parser's memory grows with the square of the depth.
 	tokens := lexer.Tokenize(string(b))
 	if isTooDeep(tokens) {
 		return nil, errTooDeep
@@ -107,8 +116,9 @@ func parseYAML(b []byte) (file *ast.File, err error) {
 	return parser.Parse(tokens, 0)
 }
 
-// isTooDeep reports whether brackets, and blocks that begin on one line as in "- - -", nest deeper than any mapping
-// needs. Nesting by indentation is not counted: each level takes a longer line, so the size of the file bounds it.
+// isTooDeep reports whether a YAML document nests more than maxMappingDepth levels, which would make the parser use too
+// much memory. It counts open brackets, and blocks that start on the same line, as in "- - -". It need not count
+// nesting by indentation, because each such level needs a longer line and the file's size is limited.
 func isTooDeep(tokens token.Tokens) bool {
 	var brackets, blocks, line int
 	for _, tok := range tokens {
@@ -121,7 +131,7 @@ func isTooDeep(tokens token.Tokens) bool {
 		case token.SequenceStartType, token.MappingStartType:
 			brackets++
 		case token.SequenceEndType, token.MappingEndType:
-			brackets = max(brackets-1, 0) // a stray one must not make room for deeper nesting later
+			brackets = max(brackets-1, 0) // a stray closing bracket must not allow deeper nesting later
 		case token.SequenceEntryType, token.MappingKeyType: // "-", and the "?" of an explicit key
 			blocks++
 		}
@@ -132,39 +142,42 @@ func isTooDeep(tokens token.Tokens) bool {
 	return false
 }
 
-// hasLongPath reports whether a key and the keys above it exceed maxMappingPath. The parser gives every node its own
-// copy of that path, so a long one above many nodes would take gigabytes.
+// hasLongPath reports whether any key in a YAML document has a path longer than maxMappingPath bytes. A key's path
+// consists of the key and all the keys that enclose it. The parser gives every node its own copy of its path, so a long
+// path above many nodes could use gigabytes of memory.
 func hasLongPath(tokens token.Tokens) bool {
 	type key struct {
-		level int // greater than that of the keys above it
-		path  int // its length with theirs
+		level int // the nesting level, which is greater than that of the enclosing keys
+		path  int // the combined length of the key and the enclosing keys
 	}
 	open := []key{{level: -1}}
 	var brackets, indent, line, keyLength int
 
 	for _, tok := range tokens {
-		// A dash may stand directly under its key, so it counts as indentation. A comment must not be taken for a key.
+		// Treat a list's dash as indentation, because it may be in the same column as the key that encloses it. Skip
+		// comments, so that they are not mistaken for keys.
 		if tok.Type == token.SequenceEntryType || tok.Type == token.CommentType {
 			continue
 		}
 		if tok.Position.Line != line {
 			line = tok.Position.Line
-			indent = max(tok.Position.Column, 0) // a negative column would close the root, whose level is -1
+			// a negative column would remove the root, whose level is -1, from open
+			indent = max(tok.Position.Column, 0)
 		}
 
 		switch tok.Type {
 		case token.SequenceStartType, token.MappingStartType:
 			brackets++
 		case token.SequenceEndType, token.MappingEndType:
-			brackets = max(brackets-1, 0) // a stray one must not hide the brackets that open later
+			brackets = max(brackets-1, 0) // a stray closing bracket must not cancel a bracket that opens later
 		case token.MappingValueType: // the colon after a key
 			level := indent
-			if brackets > 0 { // deeper than any indentation
+			if brackets > 0 { // a key inside brackets is deeper than any indentation
 				level = maxMappingBytes + brackets
 			}
-			indent++ // a further key on this line lies under this one
+			indent++ // another key on this line would be nested inside this key
 
-			// The keys at this level or deeper have ended, and those that remain are above this one.
+			// Remove the keys at this level or deeper, which have ended. The remaining keys enclose this key.
 			for open[len(open)-1].level >= level {
 				open = open[:len(open)-1]
 			}
@@ -174,12 +187,14 @@ func hasLongPath(tokens token.Tokens) bool {
 			}
 			open = append(open, key{level, path})
 		}
-		keyLength = len(tok.Value) // a token proves to be a key only when a colon follows it
+		// remember every token's length, because a key is recognised only at the colon after it
+		keyLength = len(tok.Value)
 	}
 	return false
 }
 
-// root reads the top level of the file, and checks that it has a version.
+// root reads the top-level keys of a mapping file into r.m. It records an error unless the file declares its format
+// version with "mapping: 1".
 func (r *mappingReader) root(node ast.Node) {
 	hasVersion := false
 	r.pairs(node, "", func(key string, value ast.Node) {
@@ -198,7 +213,8 @@ func (r *mappingReader) root(node ast.Node) {
 	}
 }
 
-// setting reads a top-level key other than the version.
+// setting stores the value of one top-level key of a mapping file in r.m. It records an error if the key is unknown or
+// the value is invalid.
 func (r *mappingReader) setting(key string, node ast.Node) {
 	switch key {
 	case "calendar":
@@ -232,7 +248,8 @@ func (r *mappingReader) setting(key string, node ast.Node) {
 	}
 }
 
-// attributes reads the map that says which attributes of the log hold the activity, the time, the case and so on.
+// attributes reads the "attributes" section of a mapping file into r.m. That section names the log's attributes for the
+// activity, the time, the lifecycle transition and the case.
 func (r *mappingReader) attributes(n ast.Node) {
 	r.pairs(n, "attributes", func(key string, v ast.Node) {
 		path := "attributes." + key
@@ -263,14 +280,15 @@ func isMap(n ast.Node) bool {
 	return false
 }
 
-// pairs calls each for the pairs of a map, and records their positions. A key that occurs again is a fault, and is not
-// passed to each a second time.
+// pairs calls the callback for each key and value of a YAML map, and remembers each key's position for error messages.
+// The path parameter is the dotted path of the map itself, such as "units.team". pairs records an error if node is not
+// a map. A repeated key is also an error, and is skipped.
 func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, value ast.Node)) {
 	var pairs []*ast.MappingValueNode
 	switch node := node.(type) {
 	case *ast.MappingNode:
 		pairs = node.Values
-	case *ast.MappingValueNode: // a safeguard: the parser wraps even a single pair in a MappingNode
+	case *ast.MappingValueNode: // only a safeguard, because the parser wraps even a single pair in a MappingNode
 		pairs = []*ast.MappingValueNode{node}
 	default:
 		r.addError(path, "expected «key: value» pairs")
@@ -287,7 +305,7 @@ func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, 
 		}
 		r.f.positions[keyPath] = [2]int{keyToken.Position.Line, keyToken.Position.Column}
 
-		if seen[key] { // a safeguard: as a rule, the parser has already refused a repeated key
+		if seen[key] { // only a safeguard, because the parser normally rejects a repeated key
 			r.addError(keyPath, "the key appears twice")
 			continue
 		}
@@ -296,7 +314,8 @@ func (r *mappingReader) pairs(node ast.Node, path string, each func(key string, 
 	}
 }
 
-// scalar reads a scalar as written, so that 0010 stays 0010.
+// scalar returns the text of a YAML scalar. A number keeps its spelling, so 0010 stays "0010". If n is missing or is
+// not a scalar, scalar records an error for the key at path and returns "".
 func (r *mappingReader) scalar(n ast.Node, path string) string {
 	switch n := n.(type) {
 	case *ast.StringNode:
@@ -314,7 +333,9 @@ func (r *mappingReader) scalar(n ast.Node, path string) string {
 	return ""
 }
 
-// scalars reads a scalar or a list of them.
+// scalars returns the strings in a YAML list. It also accepts a single scalar as a list of one element, and an empty
+// string as an empty list. For any other value, it records an error under the given key path, such as
+// "units.team.from".
 func (r *mappingReader) scalars(n ast.Node, path string) []string {
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
@@ -330,14 +351,14 @@ func (r *mappingReader) scalars(n ast.Node, path string) []string {
 	return texts
 }
 
-// scalarMap reads a map of scalars.
+// scalarMap converts a YAML map of scalars to a Go map, and records any errors under path.
 func (r *mappingReader) scalarMap(n ast.Node, path string) map[string]string {
 	m := map[string]string{}
 	r.pairs(n, path, func(key string, v ast.Node) { m[key] = r.scalar(v, path+"."+key) })
 	return m
 }
 
-// transitions reads lifecycle transitions and returns them in lower case.
+// transitions reads a YAML list of lifecycle transitions, such as [Start, Complete], and returns them in lower case.
 func (r *mappingReader) transitions(n ast.Node, path string) []string {
 	list := r.scalars(n, path)
 	for i, t := range list {
@@ -346,7 +367,8 @@ func (r *mappingReader) transitions(n ast.Node, path string) []string {
 	return list
 }
 
-// unit reads one or more attributes, or a map with the fields of a UnitRule.
+// unit parses one named rule from the "units" section of a mapping file. The node is either a map with the fields of a
+// [UnitRule], or a shorthand that gives only the attribute or attributes for From. Any errors are recorded under path.
 func (r *mappingReader) unit(name string, node ast.Node, path string) UnitRule {
 	rule := UnitRule{Name: name}
 	if !isMap(node) {
@@ -387,7 +409,7 @@ func (r *mappingReader) unit(name string, node ast.Node, path string) UnitRule {
 		r.addError(path, "«as» requires «match»")
 	}
 
-	// By default the unit is the pattern's first group or, if it has none, the whole match.
+	// Without "as", the unit is the pattern's first group, or the whole match if the pattern has no group.
 	if rule.As == "" && rule.Match != nil {
 		rule.As = "$0"
 		if rule.Match.NumSubexp() > 0 {

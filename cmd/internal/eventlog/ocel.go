@@ -14,23 +14,22 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// ocelReader reads OCEL 2.0 in JSON, where events relate to objects of many types. The
-// cases are the objects of one type, in file order, and an event related to several of
-// them appears in each. An event's other parts become attributes too: concept:name is
-// its type and time:timestamp its time, and each related object's id appears under the
-// keys "type" and "type:qualifier".
+// ocelReader is the [Log] for the OCEL 2.0 JSON format. OCEL has no cases. Instead, each event refers to objects of
+// various types, such as orders and invoices. ocelReader treats each object of one chosen type as a case. An event that
+// refers to several such objects appears in each of those cases.
 //
-// Objects may follow the events that name them, so both are buffered.
+// Objects may come after the events that refer to them, so the whole file is buffered. [ocelReader.attributes]
+// describes the attributes that each event gets.
 type ocelReader struct {
 	o        Options
 	limiter  *recordLimiter
 	json     *json.Decoder
 	names    interner
 	keys     *keySet
-	types    map[string]string  // object types by id
-	order    []string           // object ids in file order
+	types    map[string]string  // the type of each object, by object ID
+	order    []string           // object IDs, in file order
 	events   []ocelEvent        // in file order
-	cases    map[string][]int32 // indexes in events, by case id
+	cases    map[string][]int32 // for each case ID, the indexes of its events in events
 	buffered int64
 	orphans  int
 	trace    Trace
@@ -48,7 +47,8 @@ type ocelValue struct {
 	Value any    `json:"value"`
 }
 
-// relation is a qualified reference from an event or an object to an object.
+// relation is a reference from an OCEL event or object to another object. Qualifier describes the relationship, such as
+// "child of".
 type relation struct {
 	Object    string `json:"objectId"`
 	Qualifier string `json:"qualifier"`
@@ -75,19 +75,20 @@ func newOCEL(in io.Reader, opts Options) *ocelReader {
 	}
 }
 
-// Orphans returns the number of events that relate to no case.
+// Orphans implements [Log]. It returns the number of events that refer to no case.
 func (s *ocelReader) Orphans() int { return s.orphans }
 
-// Keys returns the sorted keys of event attributes.
+// Keys implements [Log].
 func (s *ocelReader) Keys() []string { return s.keys.sorted() }
 
-// Has reports whether some event has the key.
+// Has implements [Log].
 func (s *ocelReader) Has(key string) bool { return s.keys.has(key) }
 
-// Dates returns "": OCEL uses the standard form.
+// Dates implements [Log]. It always returns the standard order, yyyy-mm-dd, which OCEL requires.
 func (s *ocelReader) Dates() DateOrder { return "" }
 
-// Traces reads the whole file, then yields its cases.
+// Traces implements [Log]. It reads the whole file first, and then yields the cases in the order in which the file
+// lists their objects.
 func (s *ocelReader) Traces() iter.Seq2[*Trace, error] {
 	return func(yield func(*Trace, error) bool) {
 		typeOfCases, err := s.read()
@@ -112,7 +113,8 @@ func (s *ocelReader) Traces() iter.Seq2[*Trace, error] {
 	}
 }
 
-// read reads the file and returns the object type of the cases.
+// read buffers all events and objects of the OCEL file, and groups the events by case. It returns the type of the
+// objects that are treated as cases.
 func (s *ocelReader) read() (kind string, err error) {
 	if err := s.expect('{'); err != nil {
 		return "", err
@@ -127,9 +129,10 @@ func (s *ocelReader) read() (kind string, err error) {
 			err = s.readArray(s.readEvent)
 		case name == "objects":
 			err = s.readArray(s.readObject)
-		case strings.HasPrefix(name, "ocel:"): // skipping the keys of 1.0 would make the log seem to have no objects
+		// report OCEL 1.0, because skipping its keys would make the log seem to have no objects
+		case strings.HasPrefix(name, "ocel:"):
 			return "", newError("this is OCEL 1.0; only OCEL 2.0 is supported")
-		default: // type declarations, which hold no values, or an unknown key
+		default: // skip type declarations, which hold no values, and unknown keys
 			var skipped json.RawMessage
 			err = s.decode(&skipped)
 		}
@@ -143,8 +146,11 @@ func (s *ocelReader) read() (kind string, err error) {
 	return s.groupByCase()
 }
 
-// groupByCase assigns the events to cases and returns the cases' object type: the
-// requested one, the only one, or caseType.
+// groupByCase chooses which type of OCEL object represents a case, and returns that type. It lists the events of each
+// such object in s.cases, and counts the remaining events in s.orphans.
+//
+// The type is Options.Case if that is set. Otherwise it is the log's only object type, or "case" if there are several
+// types. It is an error if no object has the type, or if an event refers to an unknown object.
 func (s *ocelReader) groupByCase() (string, error) {
 	allTypes := slices.Compact(slices.Sorted(maps.Values(s.types)))
 	typeOfCases := cmp.Or(s.o.Case, caseType)
@@ -163,7 +169,7 @@ func (s *ocelReader) groupByCase() (string, error) {
 				return "", newError("event %d refers to an unknown object: %q", i+1, related.Object)
 			}
 
-			// An event may relate to one case under several qualifiers, and still appears in it once.
+			// An event may refer to the same case several times, with different qualifiers. Add the event only once.
 			listed := s.cases[related.Object]
 			isListed := len(listed) > 0 && listed[len(listed)-1] == int32(i)
 			if objectType == typeOfCases && !isListed {
@@ -178,8 +184,9 @@ func (s *ocelReader) groupByCase() (string, error) {
 	return typeOfCases, nil
 }
 
-// readEvent buffers the next event, and adds an estimate of its memory to s.buffered. The fixed amounts are the bytes
-// allowed for an event, an attribute and a relationship besides their text.
+// readEvent decodes the next element of the "events" array and appends it to s.events. It adds an estimate of the
+// event's memory to s.buffered, and fails if the total exceeds Limits.Buffered. The estimate allows 256 bytes for the
+// event and 64 for each attribute and relationship, in addition to their text.
 func (s *ocelReader) readEvent() error {
 	var event ocelEvent
 	if err := s.decode(&event); err != nil {
@@ -191,8 +198,8 @@ func (s *ocelReader) readEvent() error {
 	for i := range event.Attributes {
 		attr := &event.Attributes[i]
 		attr.Name = s.names.intern(attr.Name)
-		s.keys.note(attr.Name) // s.attributes notes keys too, but does not see an event that belongs to no case
-		// Only a string can be interned. The estimate gives any other value just the flat amount below.
+		s.keys.note(attr.Name) // s.attributes also notes keys, but never sees an event that belongs to no case
+		// Only strings can be interned. Any other value counts only as the fixed 64 bytes below.
 		if text, ok := attr.Value.(string); ok {
 			attr.Value = s.names.intern(text)
 			s.buffered += int64(len(text))
@@ -209,12 +216,14 @@ func (s *ocelReader) readEvent() error {
 	return s.checkBuffered()
 }
 
+// readObject decodes the next element of the "objects" array, and records the object's ID and type. It fails if the ID
+// is a duplicate, or if the buffered log exceeds Limits.Buffered.
 func (s *ocelReader) readObject() error {
 	var o ocelObject
 	if err := s.decode(&o); err != nil {
 		return err
 	}
-	o.ID = norm.NFC.String(o.ID) // references in events are normalised too
+	o.ID = norm.NFC.String(o.ID) // to match the references in events, which the interner has normalised
 	if _, twice := s.types[o.ID]; twice {
 		return newError("two objects have the id %q", o.ID)
 	}
@@ -231,7 +240,8 @@ func (s *ocelReader) checkBuffered() error {
 	return nil
 }
 
-// readArray calls read for every element of an array.
+// readArray consumes a JSON array. It calls the read function once for each element, and that function must decode the
+// element.
 func (s *ocelReader) readArray(read func() error) error {
 	if err := s.expect('['); err != nil {
 		return err
@@ -267,7 +277,7 @@ func (s *ocelReader) expect(want json.Delim) error {
 	return nil
 }
 
-// decodeError converts an error of the JSON decoder to an *Error.
+// decodeError converts an error from the JSON decoder to an [*Error]. It returns nil if err is nil.
 func (s *ocelReader) decodeError(err error) error {
 	var logErr *Error
 	switch {
@@ -281,7 +291,8 @@ func (s *ocelReader) decodeError(err error) error {
 	return newError("invalid JSON after byte %d: %s", s.json.InputOffset(), err.Error())
 }
 
-// assemble builds the trace of one object.
+// assemble fills s.trace with the buffered events of the case with the given ID. It returns an error if the case is
+// larger than Limits.Trace.
 func (s *ocelReader) assemble(id string) error {
 	trace := &s.trace
 	name := Attribute{Key: "concept:name", Text: id}
@@ -304,8 +315,11 @@ func (s *ocelReader) assemble(id string) error {
 	return nil
 }
 
-// attributes flattens an event to its wanted attributes. It passes the keys of the unwanted ones to s.keys too, for
-// Keys and Has.
+// attributes converts an OCEL event to a flat list of attributes, like those of an XES event. The event's type becomes
+// concept:name, and its time becomes time:timestamp. The ID of each related object is added under the object's type,
+// such as "officer", and under the type and qualifier, such as "officer:actor".
+//
+// The result has only the attributes that Options.Only selects, but every key is recorded in s.keys.
 func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 	var attrs []Attribute
 	add := func(attr Attribute) {
@@ -322,13 +336,14 @@ func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 			attr.NoValue = true
 		case string:
 			attr.Text = value
-		default: // such as a number or a boolean, since JSON values need not be strings
+		default: // a JSON value need not be a string; it may be a number or a boolean, for example
 			attr.Text = fmt.Sprint(value)
 		}
 		add(attr)
 	}
 
-	// An object with a qualifier appears under two keys, so that a unit rule can select by type alone or by both.
+	// Add an object that has a qualifier under two keys, so that a UnitRule can select it by type alone or by type and
+	// qualifier.
 	for _, related := range event.Relationships {
 		objectType := s.types[related.Object]
 		add(Attribute{Key: objectType, Text: related.Object})
@@ -337,8 +352,8 @@ func (s *ocelReader) attributes(event *ocelEvent) []Attribute {
 		}
 	}
 
-	// If the event has attributes of its own with these keys, both are kept. The analysis reads the last of a repeated
-	// key, and so gets the event's type and time.
+	// Add these two last. The event may have its own attributes with the same keys, and the analysis uses the last of a
+	// repeated key.
 	add(Attribute{Key: "concept:name", Text: event.Type})
 	add(Attribute{Key: "time:timestamp", Kind: Date, Text: event.Time})
 	return attrs

@@ -11,28 +11,32 @@ import (
 	"unicode/utf8"
 )
 
-// objectKey declares that the event attribute Key names an object of a Type, related to
-// the event by Qualifier.
+// objectKey tells an [ocelWriter] to turn the values of the event attribute Key into OCEL objects of the given Type.
+// Qualifier describes how the event relates to the object. For example, each value of org:resource becomes an object of
+// type "officer", with the qualifier "actor".
 type objectKey struct{ Key, Type, Qualifier string }
 
-// ocelWriter writes a log in OCEL 2.0 JSON, case by case. Cases are objects of type
-// "case", and event attributes name the other objects. Memory grows with the number of
-// distinct names, not of cases or events.
+// ocelWriter writes an event log in the OCEL 2.0 JSON format, one case at a time. Each case becomes an object of type
+// "case". Other objects, such as units and officers, are derived from event attributes; see [objectKey]. Events also
+// keep those attributes, so that the log gives the same analysis as its XES form.
 //
-// Events keep the attributes that name objects, so that the log reads the same as in
-// XES.
+// Memory use grows with the number of distinct names, not with the number of cases or events.
 type ocelWriter struct {
 	events  arrayEncoder
 	objects arrayEncoder // writes to spool
 	spool   io.ReadWriteSeeker
 	keys    []objectKey
-	named   map[ocelObject]bool // the objects other than cases
+	named   map[ocelObject]bool // the objects, other than cases, that events have referred to
 
 	eventTypes, objectTypes ocelTypes
 }
 
-// newOCELWriter starts a log. Objects follow the events, so the cases are kept in spool,
-// an empty temporary file, until Close.
+// newOCELWriter returns a writer that writes an OCEL log to w. In OCEL, events refer to objects, such as units and
+// officers. Each of the keys names an event attribute whose values become such objects. The caller must call Close to
+// complete the log.
+//
+// The log lists its objects after all its events. Until Close, the objects are therefore stored in spool, which must be
+// an empty temporary file.
 func newOCELWriter(w io.Writer, spool io.ReadWriteSeeker, keys ...objectKey) *ocelWriter {
 	o := &ocelWriter{
 		events: newArrayEncoder(w), objects: newArrayEncoder(spool), spool: spool, keys: keys,
@@ -42,10 +46,11 @@ func newOCELWriter(w io.Writer, spool io.ReadWriteSeeker, keys ...objectKey) *oc
 	return o
 }
 
-// caseType is the default object type of cases.
+// caseType is the OCEL object type that the writer gives to cases, and that the reader looks for by default.
 const caseType = "case"
 
-// These types add the fields that the reader ignores.
+// These types are the complete JSON forms that the writer produces. They extend the reader's types with the fields that
+// the reader ignores.
 type (
 	ocelWholeEvent struct {
 		ID string `json:"id"`
@@ -62,23 +67,27 @@ type (
 	}
 )
 
-// unixEpoch is the time of an attribute value that never changes.
+// unixEpoch is the time that the writer gives to an object's attribute. OCEL records a time for each value, and this
+// time marks a value that never changes.
 const unixEpoch = "1970-01-01T00:00:00Z"
 
-// Write adds a case. Case ids must be unique, and relatives must be written to this log
-// too. OCEL cannot hold lists or nested attributes.
+// Write adds a case and its events to the log. The case's ID must be unique within the log. Any further arguments link
+// the case to related cases, such as its parent, which must also be written to this log.
+//
+// Write returns an error if the case has no ID, or if an event has no name or time. It also rejects lists and nested
+// attributes, which OCEL cannot represent.
 func (o *ocelWriter) Write(trace *Trace, relatives ...relation) error {
-	// The case needs a name for the id of its object, and each event a name and a time for its type and its time.
+	// OCEL requires an ID for every object, and a type (the activity name) and a time for every event.
 	if err := checkComplete(trace); err != nil {
 		return err
 	}
-	// concept:name is left out of the attributes, because it becomes the id of the object.
+	// Omit concept:name from the attributes, because it becomes the object's ID.
 	values, err := o.objectTypes.values(caseType, trace.Attrs, "concept:name")
 	if err != nil {
 		return err
 	}
 
-	// The lists are not nil, so that an empty one is written as [] and not as null.
+	// Use non-nil slices, so that an empty list is written as [] rather than null.
 	id := trace.ID()
 	object := ocelWholeObject{
 		ocelObject:    ocelObject{ID: id, Type: caseType},
@@ -100,7 +109,9 @@ func (o *ocelWriter) Write(trace *Trace, relatives ...relation) error {
 	return nil
 }
 
-// event writes the event with an index in a case.
+// event writes one OCEL event with the given attributes. The event's ID is made from the ID of its case and its index
+// in that case, counted from 0. The event is linked to its case, and to any unit, officer or other object that its
+// attributes name; see [objectKey].
 func (o *ocelWriter) event(id string, index int, attrs []Attribute) (err error) {
 	e := ocelWholeEvent{ID: id + "." + strconv.Itoa(index+1)}
 	e.Type = toValidUTF8(textOf(attrs, "concept:name"))
@@ -119,18 +130,18 @@ func (o *ocelWriter) event(id string, index int, attrs []Attribute) (err error) 
 	return o.events.add(e)
 }
 
-// Close writes the objects and type declarations and ends the log. It does not close the
-// underlying files.
+// Close completes the log by writing the objects and the type declarations. It does not close the underlying writer or
+// the temporary file.
 func (o *ocelWriter) Close() error {
 	byID := func(a, b ocelObject) int { return cmp.Compare(a.ID, b.ID) }
 	for _, object := range slices.SortedFunc(maps.Keys(o.named), byID) {
-		o.objectTypes.of(object.Type) // declares the type
+		o.objectTypes.of(object.Type) // adds the type to the declarations
 		if err := o.objects.add(ocelWholeObject{object, []ocelTimed{}, []relation{}}); err != nil {
 			return err
 		}
 	}
 
-	// The events went straight to the log. The objects follow them, from the spool.
+	// The events are already in the output. Copy the objects from the temporary file after them.
 	out := &o.events
 	if err := o.objects.b.Flush(); err != nil {
 		return err
@@ -155,11 +166,11 @@ func (o *ocelWriter) Close() error {
 	return out.b.Flush()
 }
 
-// ocelTypes maps each event or object type seen so far to the OCEL kinds of its
-// attributes.
+// ocelTypes collects the event types or the object types that an OCEL file must declare. It maps a type's name to its
+// attributes, and each attribute to its data type, such as "string".
 type ocelTypes map[string]map[string]string
 
-// ocelKinds has the OCEL name of each kind that OCEL can hold.
+// ocelKinds maps each [Kind] of attribute to its data type in OCEL. Lists and containers have no OCEL data type.
 var ocelKinds = map[Kind]string{
 	String:  "string",
 	ID:      "string",
@@ -169,7 +180,7 @@ var ocelKinds = map[Kind]string{
 	Boolean: "boolean",
 }
 
-// of returns the attribute kinds of a type, and records the type if it is new.
+// of returns the map of attributes for the named event or object type. It adds an empty map to t if the type is new.
 func (t ocelTypes) of(name string) map[string]string {
 	if t[name] == nil {
 		t[name] = map[string]string{}
@@ -177,9 +188,12 @@ func (t ocelTypes) of(name string) map[string]string {
 	return t[name]
 }
 
-// values converts the attributes of an event or object of the named type, and records their kinds. It leaves out the
-// listed keys, and attributes without a value. All values are written as text, as the standard's schema requires, so
-// an attribute that occurs with two kinds can be declared a string.
+// values converts attrs to OCEL attribute values. It omits attributes without a value, and the keys listed in except.
+// It returns an error for a list or a nested attribute, which OCEL cannot represent.
+//
+// The name parameter is the type of the event or object that has the attributes. Each attribute's data type is recorded
+// under that name, for the file's type declarations. An attribute that occurs with two data types is declared as a
+// string. This is safe because all values are written as text, as the OCEL schema requires.
 func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]ocelValue, error) {
 	declared := t.of(name)
 	values := []ocelValue{}
@@ -189,7 +203,7 @@ func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]o
 			continue
 		}
 		kind := ocelKinds[attr.Kind]
-		// A list or a container has no OCEL kind. An attribute of another kind may still have nested attributes.
+		// A list or a container has no OCEL data type. Other attributes can have children too, so check both.
 		if kind == "" || len(attr.Children) > 0 {
 			return nil, newError("cannot write the attribute %q in OCEL, because its value is a list", attr.Key)
 		}
@@ -204,8 +218,8 @@ func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]o
 	return values, nil
 }
 
-// toValidUTF8 replaces invalid bytes as the JSON encoder will, so that two names that
-// become equal are declared once.
+// toValidUTF8 replaces each invalid byte with U+FFFD, as the JSON encoder would. Two names that differ only in invalid
+// bytes are then declared once, rather than twice under the same name.
 func toValidUTF8(name string) string {
 	if utf8.ValidString(name) {
 		return name
@@ -224,7 +238,8 @@ type (
 	}
 )
 
-// declared returns the type declarations, sorted by name.
+// declared returns the contents of t as the "eventTypes" or "objectTypes" array of an OCEL file. The types and their
+// attributes are sorted by name.
 func (t ocelTypes) declared() []ocelDeclared {
 	list := []ocelDeclared{}
 	for _, name := range slices.Sorted(maps.Keys(t)) {
@@ -237,7 +252,8 @@ func (t ocelTypes) declared() []ocelDeclared {
 	return list
 }
 
-// arrayEncoder writes the elements of a JSON array, one per line.
+// arrayEncoder writes the elements of a JSON array, one per line, with commas between them. The caller writes the
+// brackets.
 type arrayEncoder struct {
 	b       *bufio.Writer
 	json    *json.Encoder
@@ -259,5 +275,5 @@ func (e *arrayEncoder) add(v any) error {
 	return e.json.Encode(v)
 }
 
-// raw writes literal JSON. The buffer keeps any error until Flush.
+// raw writes s without encoding it. Any error is reported by a later Flush of e.b.
 func (e *arrayEncoder) raw(s string) { _, _ = e.b.WriteString(s) }

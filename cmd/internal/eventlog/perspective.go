@@ -5,28 +5,30 @@ import (
 	"slices"
 )
 
-// noUnit marks an event that names no unit.
+// noUnit is the UnitIndex of an event that names no unit.
 const noUnit UnitIndex = -1
 
 // unitPair is an ordered pair of units.
 type unitPair [2]UnitIndex
 
-// unitCounter accumulates the Perspective of one rule.
+// unitCounter collects statistics on how the cases in a log pass between units, using one [UnitRule] to find each
+// event's unit. Call add for each case, and then perspective for the result. [Walk] defines the terms visit, handover
+// and ping-pong.
 type unitCounter struct {
 	rule   UnitRule
 	o      *AnalysisOptions
 	f      Perspective
-	names  []string // by unit index
+	names  []string // unit names, by UnitIndex
 	byName map[string]UnitIndex
-	byText map[string]UnitIndex // caches the rule's result for each raw text
+	byText map[string]UnitIndex // caches the unit that the rule gives for each attribute value
 	cases  int
 
 	walk      Walk
-	handovers map[unitPair]int // by sender and receiver
-	pingpongs map[unitPair]int // A-B-A windows, with the lower index first
+	handovers map[unitPair]int // counts, by sending and receiving unit
+	pingpongs map[unitPair]int // counts of A-B-A, by the two units with the lower index first
 	holding   sample
 	working   sample
-	finder    *finder // nil unless findings are wanted
+	finder    *finder // nil unless the user asked for findings
 }
 
 func newUnitCounter(rule UnitRule, o *AnalysisOptions) *unitCounter {
@@ -37,7 +39,8 @@ func newUnitCounter(rule UnitRule, o *AnalysisOptions) *unitCounter {
 	}
 }
 
-// unit returns the unit of an event, or false if the rule does not apply to it.
+// unit returns the unit that holds the case at an event, or noUnit if the event names none. The counter's [UnitRule]
+// may be limited to certain events, such as completions. For any other event, unit returns noUnit and false.
 func (r *unitCounter) unit(t *Trace, m *timedEvent) (UnitIndex, bool) {
 	if !r.rule.Applies(m.transition, m.activity) {
 		return noUnit, false
@@ -54,7 +57,9 @@ func (r *unitCounter) unit(t *Trace, m *timedEvent) (UnitIndex, bool) {
 	return u, true
 }
 
-// index returns the index of a unit. Names that look the same are one unit, in its first spelling.
+// index returns the number of the named unit, and assigns the next free number if the unit is new. Names that look the
+// same, such as names that differ only by an invisible character, count as one unit. The unit is reported under the
+// first spelling seen.
 func (r *unitCounter) index(name string) UnitIndex {
 	plain := plainName(name)
 	unit, known := r.byName[plain]
@@ -66,10 +71,12 @@ func (r *unitCounter) index(name string) UnitIndex {
 	return unit
 }
 
-// add counts one case, given its events in order. It appends the visits to detail, unless that is nil.
+// add follows one case from unit to unit, adds its handovers to the totals, and returns the statistics of that case.
+// The events must already be in order. If detail is not nil, add also lists each visit (a run of consecutive events in
+// one unit) in detail.
 func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *CaseDetail) CaseRow {
 	r.walk.Begin()
-	r.finder.begin(id, r.rule.Name) // like observe below, this does nothing if the finder is nil
+	r.finder.begin(id, r.rule.Name) // does nothing if r.finder is nil, as does observe below
 	row := CaseRow{Case: id, Events: len(events)}
 
 	var began *timedEvent // the first event of the current visit
@@ -77,15 +84,15 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 		event := &events[i]
 		unit, applies := r.unit(trace, event)
 		switch {
-		case !applies: // the rule expects no unit here, so none is missing
+		case !applies: // the rule does not cover this event, so do not count its unit as missing
 		case unit == noUnit:
 			unit = r.countMissing(i, event)
 		default:
 			row.WithUnit++
 		}
 
-		// The finder also gets the events that are left with noUnit, because they show that the case did not lie idle.
-		// They begin no visit, and keep the holder unless BreakAtMissing has cleared it.
+		// Pass events without a unit to the finder too, because they show that the case was not idle. Such an event
+		// starts no visit. The finder keeps the current unit, unless BreakAtMissing has cleared it.
 		r.finder.observe(i, event, r.assignee(unit))
 		if unit == noUnit {
 			continue
@@ -106,8 +113,9 @@ func (r *unitCounter) add(trace *Trace, id string, events []timedEvent, detail *
 	return row
 }
 
-// countMissing counts an event that should name a unit and does not, and applies the MissingPolicy. It returns the
-// unit that stands in, or noUnit.
+// countMissing handles an event that should name a unit but does not. It counts the event, and applies the user's
+// [MissingPolicy]. Under [MissingAsUnit] it returns a placeholder unit with an empty name; otherwise it returns noUnit.
+// The position parameter is the event's index within its case.
 func (r *unitCounter) countMissing(position int, event *timedEvent) UnitIndex {
 	r.f.Missing++
 	switch r.o.Missing {
@@ -121,8 +129,11 @@ func (r *unitCounter) countMissing(position int, event *timedEvent) UnitIndex {
 	return noUnit
 }
 
-// countVisit counts the handover, if there is one, of a visit that begins with the event m. began is the first event of
-// the previous visit.
+// countVisit updates the totals when a case arrives at a unit. It counts the handover from the previous unit, any
+// return or ping-pong (A-B-A), and how long the previous unit kept the case. It does nothing if there is no previous
+// unit.
+//
+// The last two arguments are the first event in the previous unit and the first event in the new unit.
 func (r *unitCounter) countVisit(u UnitIndex, s StateVisit, began, m *timedEvent) {
 	if !s.Handover {
 		return
@@ -143,7 +154,8 @@ func (r *unitCounter) countVisit(u UnitIndex, s StateVisit, began, m *timedEvent
 	}
 }
 
-// countCase completes the row of a case and adds it to the totals.
+// countCase adds a finished case to the totals for the whole log. It takes the case's statistics from r.walk, and also
+// copies them into the row. Call it after the last event of the case.
 func (r *unitCounter) countCase(row *CaseRow) {
 	stats := r.walk.Stats()
 	row.WalkStats = stats
@@ -152,7 +164,7 @@ func (r *unitCounter) countCase(row *CaseRow) {
 	totals.WithUnit += row.WithUnit
 	totals.Handovers += stats.Handovers
 	totals.PerCase[stats.Handovers]++
-	// The first case sets the maximum even without handovers, so that MaxHandoversCase names a case.
+	// Let the first case set the maximum even if it has no handovers, so that MaxHandoversCase names a case.
 	if r.cases == 0 || stats.Handovers > totals.MaxHandovers {
 		totals.MaxHandovers = stats.Handovers
 		totals.MaxHandoversCase = row.Case
@@ -172,7 +184,9 @@ func (r *unitCounter) countCase(row *CaseRow) {
 	}
 }
 
-// appendVisit adds a visit to the detail of a case.
+// appendVisit adds a case's arrival at a unit to the case's detailed listing. It also fills in how long the previous
+// unit kept the case, if both times are known. The last two arguments are the first event in the previous unit and the
+// first event in the new unit.
 func (r *unitCounter) appendVisit(c *CaseDetail, u UnitIndex, s StateVisit, began, m *timedEvent) {
 	visits := c.Visits[r.rule.Name]
 	if s.Handover && began.timed && m.timed {
@@ -183,7 +197,7 @@ func (r *unitCounter) appendVisit(c *CaseDetail, u UnitIndex, s StateVisit, bega
 	})
 }
 
-// perspective returns the counts together with the figures derived from all cases.
+// perspective returns the statistics of all the cases that have been added so far.
 func (r *unitCounter) perspective() *Perspective {
 	f := r.f
 	f.Units = len(r.names)
@@ -196,7 +210,8 @@ func (r *unitCounter) perspective() *Perspective {
 	return &f
 }
 
-// pairs lists the handover pairs by descending count, then by name.
+// pairs returns the number of handovers from each unit to each other unit, most frequent first. Equal counts are sorted
+// by unit name.
 func (r *unitCounter) pairs() []HandoverPair {
 	list := []HandoverPair{}
 	for pair, count := range r.handovers {
@@ -208,7 +223,8 @@ func (r *unitCounter) pairs() []HandoverPair {
 	return list
 }
 
-// pingPongPairs lists the pairs with A-B-A windows by descending count, then by name.
+// pingPongPairs returns, for each pair of units, how often a case went from one unit to the other and straight back.
+// The most frequent pair comes first. Equal counts are sorted by unit name.
 func (r *unitCounter) pingPongPairs() []PingPongPair {
 	list := []PingPongPair{}
 	for pair, count := range r.pingpongs {

@@ -5,18 +5,18 @@ import (
 	"strings"
 )
 
-// Trace is one case with its events. The reader reuses it, so a caller that keeps a
-// trace must copy it.
+// Trace is one case of an event log, with its attributes and its events. A [Log] reuses the same Trace for each case,
+// so a caller that keeps a trace must copy it.
 type Trace struct {
-	Index  int // position in the file, from 0
+	Index  int // the case's position in the file, from 0
 	Attrs  []Attribute
 	Events []Event
 }
 
-// ID returns the case id byte for byte, or "" if the file has none.
+// ID returns the case's ID, which is its concept:name attribute, or "" if it has no ID.
 func (t *Trace) ID() string { return textOf(t.Attrs, "concept:name") }
 
-// clone returns a copy of t that stays valid when the reader goes on to the next trace.
+// clone returns a deep copy of t, which stays valid after the reader has moved on to the next trace.
 func (t *Trace) clone() *Trace {
 	events := slices.Clone(t.Events)
 	for i := range events {
@@ -33,17 +33,17 @@ func cloneAttributes(attrs []Attribute) []Attribute {
 	return attrs
 }
 
-// Event is one event of a trace.
+// Event is one event of a case in an event log. Its activity, time and unit are among its attributes.
 type Event struct {
-	Seq   int // position in the trace in file order, from 0
-	Line  int // in the file; 0 if unknown
+	Seq   int // the event's position within its case, in file order, from 0
+	Line  int // the line number in the file, or 0 if unknown
 	Attrs []Attribute
 }
 
 // Kind is the type of an attribute, as the file declares it.
 type Kind uint8
 
-// The kinds of XES. A list is ordered; a container is a bag of keys.
+// The attribute types that XES defines. A List holds ordered elements, and a Container holds unordered attributes.
 const (
 	String Kind = iota
 	Date
@@ -69,14 +69,14 @@ func kindOf(element string) (Kind, bool) {
 	return 0, false
 }
 
-// Attribute is a key and its value as written in the file. Children are the elements of
-// a list or container, or meta-attributes of the attribute itself. They are never
-// attributes of the event.
+// Attribute is a key and value that describes an event or a case. Children holds the elements of a list or a container.
+// For other kinds, Children holds attributes that describe this attribute. A child never counts as an attribute of the
+// event itself.
 type Attribute struct {
 	Key      string
 	Kind     Kind
 	Text     string // the value as written, empty for lists and containers
-	NoValue  bool   // the file has no value, not even an empty one
+	NoValue  bool   // the file gives no value, which differs from an empty value
 	Children []Attribute
 }
 
@@ -89,8 +89,8 @@ func find(attrs []Attribute, key string) (Attribute, bool) {
 	return Attribute{}, false
 }
 
-// lastText returns the text of the last attribute with a key. ok is false if there is
-// none or it has no value.
+// lastText returns the value of the last attribute with the given key. ok is false if there is no such attribute, or if
+// that attribute has no value.
 func lastText(attrs []Attribute, key string) (text string, ok bool) {
 	for i := len(attrs) - 1; i >= 0; i-- {
 		if attrs[i].Key == key {
@@ -100,13 +100,13 @@ func lastText(attrs []Attribute, key string) (text string, ok bool) {
 	return "", false
 }
 
+// textOf returns the value of the first attribute with the given key, or "" if there is no such attribute.
 func textOf(attrs []Attribute, key string) string {
 	a, _ := find(attrs, key)
 	return a.Text
 }
 
-// isMissing reports whether the text of a unit or a person is one of the markers
-// that logs use for "none".
+// isMissing reports whether text is empty, or is a placeholder that event logs use when a unit or a person is unknown.
 func isMissing(text string) bool {
 	switch strings.TrimSpace(text) {
 	case "", "-", "EMPTY", "UNKNOWN", "MISSING", "NA", "NaN", "nan", "?":

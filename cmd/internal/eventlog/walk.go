@@ -1,62 +1,75 @@
 package eventlog
 
-// UnitIndex identifies a unit in a Walk. Callers number units from 0 without gaps, because memory grows with the
+// UnitIndex identifies a unit in a [Walk]. Number the units from 0 without gaps, because a Walk's memory grows with the
 // highest index.
 type UnitIndex int32
 
-// StateVisit describes one visit within its sequence.
+// StateVisit describes a case's arrival at a unit, as returned by [Walk.Enter]. The stay that follows is called a
+// visit. The fields take account only of visits since the case began, or since the last [Walk.Break].
 type StateVisit struct {
-	Number      int  // from 1
-	Handover    bool // another unit, From, held the case before
-	From        UnitIndex
-	Distance    int  // visits since this unit's previous visit; 0 for its first, otherwise this is a return
-	PingPong    bool // it closes a strict ping-pong window, A-B-A
-	Disjoint    bool // that window shares no handover with the last disjoint one
-	Alternation int  // the length of the alternation it ends: 1 for the first visit, 2 for a plain handover, 3 for A-B-A
+	Number   int  // the position of this visit, from 1
+	Handover bool // the case came from another unit, which is given in From
+	From     UnitIndex
+	// the number of visits since the case was last in this unit, such as 2 for A-B-A; 0 if it was not there before
+	Distance int
+	PingPong bool // the case came straight back to this unit, as in A-B-A
+	Disjoint bool // a ping-pong that counts as new; in A-B-A-B, B-A-B does not, because it reuses a handover of A-B-A
+	// the number of latest visits that alternate between two units: 1 for A, 2 for A-B, 3 for A-B-A, and so on
+	Alternation int
 }
 
-// WalkStats sums up the visits of one case.
+// WalkStats summarises how one case passed between units. A visit is one stay in a unit, and a handover is a change of
+// unit. A ping-pong is a case going to another unit and straight back. For example, the route A-B-A-B-A has 5 visits, 4
+// handovers, 3 returns and 3 ping-pongs.
 type WalkStats struct {
-	Visits             int
-	Handovers          int
-	Units              int // distinct units
-	Returns            int // visits to a unit that was visited before
-	PingPongs          int // A-B-A windows, overlapping
-	Disjoint           int // A-B-A windows, taken greedily from the left
-	LongestAlternation int // 0 without a visit, 1 with one unit only, 2 with plain handovers
-	MaxDistance        int // the largest distance of a return, 0 without one
+	Visits    int
+	Handovers int
+	Units     int // the number of distinct units
+	Returns   int // visits to a unit that had the case before
+	PingPongs int // occurrences of the pattern A-B-A, including overlapping ones
+	Disjoint  int // ping-pongs counted so that no two share a handover: 2 for A-B-A-B-A
+	// the longest run of visits that alternate between two units: 1 for A, 2 for A-B, 3 for A-B-A
+	LongestAlternation int
+	// the most visits that a case took to come back to a unit, such as 3 for A-B-C-A; 0 if it never did
+	MaxDistance int
 }
 
-// Walk follows the visits of one case after another. A visit is a run of consecutive
-// events of one unit. Its memory is bounded by the number of units, however long the
-// log.
+// Walk follows a case from unit to unit, and counts how often the case goes back. Call Begin for each case, Enter for
+// each event that names a unit, and then Stats. A Walk ignores times and procedures.
 //
-// The terms are those of the literature on ticket routing and handover of work. Strict ping-pong is
-// A-B-A with overlapping windows, so A-B-A-B has two. A return is any revisit, and its distance is
-// counted in visits: 2 for A-B-A, 3 for a triangle. A Walk ignores time and procedures.
+// The terms come from the research literature on ticket routing:
 //
-// The zero value is ready to use. It is not safe for concurrent use.
+//   - A visit is a run of consecutive events in the same unit.
+//   - A handover is a change from one unit to another.
+//   - A return is a visit to a unit that had the case before. Its distance is counted in visits: 2 for A-B-A, and 3 for
+//     A-B-C-A.
+//   - A ping-pong is a return with distance 2. Ping-pongs can overlap, so A-B-A-B has two.
+//
+// Memory use depends only on the number of units. The zero value is ready to use. A Walk is not safe for concurrent
+// use.
 type Walk struct {
 	stats WalkStats
-	// Within the current sequence: the number of visits, the length of the current
-	// alternation, and the visit that closed the last disjoint window.
+	// These counters restart at each Begin or Break. They are the number of visits, the length of the current
+	// alternation between two units, and the number of the visit that completed the last disjoint ping-pong.
 	visits, alternation, lastDisjoint int
 	current                           UnitIndex
-	// seen holds the number of each unit's latest visit. Visits are numbered across all
-	// cases, so that a new case has nothing to clear.
-	seen                            []int64
-	total, caseStart, sequenceStart int64 // visits in all, before this case, before this sequence
+	// seen holds the number of each unit's latest visit. These numbers run on across all cases, so that Begin does not
+	// have to clear the slice.
+	seen []int64
+	// the number of visits so far, at the last Begin, and at the last Begin or Break
+	total, caseStart, sequenceStart int64
 }
 
-// Begin starts a new case.
+// Begin resets the statistics for a new case.
 func (w *Walk) Begin() {
 	w.stats = WalkStats{}
 	w.caseStart = w.total
 	w.Break()
 }
 
-// Break ends the current sequence of visits: the next visit is neither a handover from
-// nor a return to an earlier one. The case's statistics continue.
+// Break makes the Walk forget where the case has been, but keeps the case's statistics. The next visit is not counted
+// as a handover, and no later visit counts as a return to a visit before the break. Use Break where the case's route is
+// unknown, such as at an event without a unit.
 func (w *Walk) Break() {
 	w.visits = 0
 	w.alternation = 0
@@ -64,10 +77,11 @@ func (w *Walk) Break() {
 	w.sequenceStart = w.total
 }
 
-// Enter records that a unit holds the case. If that unit is the current holder already, nothing changes and the result
-// is false.
+// Enter records that the case is now in the given unit. If the case has just arrived there, Enter updates the
+// statistics, and returns a description of the new visit and true. If the case was already in that unit, Enter changes
+// nothing and returns false.
 func (w *Walk) Enter(u UnitIndex) (StateVisit, bool) {
-	// Before the first visit of a sequence, w.current is left over from the previous one, or is zero.
+	// Check w.visits too, because w.current is stale after Begin or Break.
 	if w.visits > 0 && w.current == u {
 		return StateVisit{}, false
 	}
@@ -90,9 +104,11 @@ func (w *Walk) Enter(u UnitIndex) (StateVisit, bool) {
 	return visit, true
 }
 
-// visit describes a visit to u, whose previous visit in this sequence had the number
-// previous (0 for none). Disjoint windows are taken greedily from the left, and the last
-// visit of one may open the next.
+// visit records that the case has arrived at a unit, and works out whether this is a handover, a return or a ping-pong
+// (A-B-A).
+//
+// Visits are numbered from 1, starting at the last Begin or Break. The second argument is the number of the case's
+// previous visit to the same unit, or 0 if there was none.
 func (w *Walk) visit(u UnitIndex, previous int) StateVisit {
 	w.visits++
 	visit := StateVisit{Number: w.visits, Handover: w.visits > 1}
@@ -104,7 +120,8 @@ func (w *Walk) visit(u UnitIndex, previous int) StateVisit {
 	}
 	w.current = u
 
-	// An A-B-A continues the alternation. Any other visit begins a new one, together with the visit before it, if any.
+	// A ping-pong extends the current alternation between two units. Any other visit starts a new alternation, which
+	// includes the preceding visit if there is one.
 	visit.PingPong = visit.Distance == 2
 	if visit.PingPong {
 		w.alternation++
@@ -139,7 +156,6 @@ func (s *WalkStats) add(visit StateVisit) {
 	s.MaxDistance = max(s.MaxDistance, visit.Distance)
 }
 
-// Stats returns the statistics of the current case so far. Across several sequences,
-// counts add up, each unit is counted once, and the two maxima are those of any
-// sequence.
+// Stats returns the statistics of the current case so far. They cover the whole case, including the visits before any
+// [Walk.Break].
 func (w *Walk) Stats() WalkStats { return w.stats }

@@ -5,17 +5,18 @@ import (
 	"iter"
 )
 
-// xesReader streams one XES file, once.
+// xesReader is the [Log] for XES, the XML format for event logs. It streams the file and holds only one case in memory,
+// so its traces can be read only once.
 type xesReader struct {
 	in           io.Reader
-	decompressed bool // Open has already applied decompress to in
+	decompressed bool // Open has already passed the input through decompress
 	o            Options
 	tags         *tagReader
 	trace        Trace
-	traceAttrs   []Attribute // of the current trace
-	eventAttrs   []Attribute // of all its events
+	traceAttrs   []Attribute // the attributes of the current case
+	eventAttrs   []Attribute // the attributes of all events of the current case
 	spans        []span      // each event's range in eventAttrs
-	size         int         // bytes kept for the current trace
+	size         int         // the bytes counted towards Limits.Trace for the current case
 	names        interner
 	keys         *keySet
 	orphans      int
@@ -25,27 +26,27 @@ type xesReader struct {
 // span is a half-open range of indexes.
 type span struct{ from, to int }
 
-// newXESReader returns a reader for a plain or gzipped file. The caller closes r.
+// newXESReader returns a reader for a plain or gzipped XES file. The caller remains responsible for closing r.
 func newXESReader(r io.Reader, o Options) *xesReader {
 	o.Limits = o.Limits.withDefaults()
 	return &xesReader{in: r, o: o, names: interner{}, keys: newKeySet(o.Only)}
 }
 
-// Orphans returns the number of events so far outside any trace. They are skipped.
+// Orphans implements [Log]. It returns how many events were skipped so far because they are outside any <trace>
+// element.
 func (r *xesReader) Orphans() int { return r.orphans }
 
-// Keys returns the sorted keys of the event attributes read so far, or some of them if
-// there are very many.
+// Keys implements [Log]. The list may be incomplete if the file has very many or very long keys.
 func (r *xesReader) Keys() []string { return r.keys.sorted() }
 
-// Has reports whether an event read so far has the attribute.
+// Has implements [Log].
 func (r *xesReader) Has(key string) bool { return r.keys.has(key) }
 
-// Dates returns "": XES uses the standard form.
+// Dates implements [Log]. It always returns the standard order, yyyy-mm-dd, which XES requires.
 func (r *xesReader) Dates() DateOrder { return "" }
 
-// Traces yields the traces in file order. A trace is valid until the next is yielded. An
-// error, always an [*Error], ends the sequence.
+// Traces implements [Log]. It yields each case as soon as that case has been read. A trace is valid only until the next
+// trace is yielded. An error ends the sequence, and is always an [*Error].
 func (r *xesReader) Traces() iter.Seq2[*Trace, error] {
 	return func(yield func(*Trace, error) bool) {
 		if err := r.start(); err != nil {
@@ -65,7 +66,8 @@ func (r *xesReader) Traces() iter.Seq2[*Trace, error] {
 	}
 }
 
-// start reads up to the content of <log>.
+// start sets up r.tags, decompressing the input if necessary, and reads the start tag of the root element. It returns
+// an error if the root is not <log>.
 func (r *xesReader) start() error {
 	if !r.decompressed {
 		in, err := decompress(r.in, r.o.Limits)
@@ -91,7 +93,7 @@ func (r *xesReader) start() error {
 	return nil
 }
 
-// next reads the next trace and reports whether there was one.
+// next reads the next <trace> element, which is one case, into r.trace. It returns false at the end of the file.
 func (r *xesReader) next() (bool, error) {
 	for {
 		kind, err := r.tags.next()
@@ -101,7 +103,7 @@ func (r *xesReader) next() (bool, error) {
 		switch {
 		case kind == tokenEnd:
 			return false, nil
-		case kind == tokenClose: // </log>: the tagReader checks that nothing follows
+		case kind == tokenClose: // this is </log>; keep reading, so that the tagReader checks that nothing follows
 			continue
 		case r.tags.name() == "trace":
 			if err := r.readTrace(); err != nil {
@@ -111,15 +113,16 @@ func (r *xesReader) next() (bool, error) {
 		case r.tags.name() == "event":
 			r.orphans++
 		}
-		// Skip an event outside any trace, and extensions, globals, classifiers and log attributes. Globals are
-		// declarations, not values, and nothing here needs the others.
+		// Skip all other elements: events outside any trace, extensions, globals, classifiers and attributes of the
+		// log. Globals are deliberately not used as default values, and nothing needs the others.
 		if err := r.skip(); err != nil {
 			return false, err
 		}
 	}
 }
 
-// readTrace reads the trace whose start tag was just read.
+// readTrace reads the attributes and events of a <trace> element, which is one case, into r.trace. The start tag must
+// have just been read. The buffers of the previous trace are reused.
 func (r *xesReader) readTrace() error {
 	r.trace = Trace{Index: r.index, Events: r.trace.Events[:0]}
 	r.index++
@@ -149,14 +152,15 @@ func (r *xesReader) readTrace() error {
 	r.traceAttrs = attrs
 	r.trace.Attrs = attrs
 
-	// The events get their parts of r.eventAttrs only now, because appending may have moved it.
+	// Slice r.eventAttrs only now, because appending may have reallocated it.
 	for i, part := range r.spans {
 		r.trace.Events[i].Attrs = r.eventAttrs[part.from:part.to:part.to]
 	}
 	return nil
 }
 
-// readEvent appends the event whose start tag was just read to the trace.
+// readEvent reads an <event> element whose start tag has just been read, and appends the event to r.trace. The event's
+// wanted attributes go into r.eventAttrs; readTrace attaches them to the event when the whole trace has been read.
 func (r *xesReader) readEvent() error {
 	event := Event{Seq: len(r.trace.Events), Line: r.tags.line}
 	from := len(r.eventAttrs)
@@ -187,8 +191,9 @@ func (r *xesReader) readEvent() error {
 	return nil
 }
 
-// isWanted records the key of the event attribute whose start tag was just read, and
-// reports whether to keep it. Malformed elements are left to readAttribute.
+// isWanted reports whether to keep an attribute of an event. Call it just after reading the attribute's start tag. It
+// also records the attribute's key in r.keys. It returns true for an unknown element or an element without a key, so
+// that readAttribute can skip or reject it.
 func (r *xesReader) isWanted() bool {
 	if _, ok := kindOf(r.tags.name()); !ok {
 		return true
@@ -197,8 +202,11 @@ func (r *xesReader) isWanted() bool {
 	return !ok || r.keys.note(key)
 }
 
-// readAttribute appends the attribute whose start tag was just read, and skips any other
-// element. Keys are optional inside a list.
+// readAttribute reads an XES attribute element, such as <string key="org:group" value="desk"/>, with any nested
+// attributes. The start tag must have just been read. readAttribute appends the attribute to the given slice and
+// returns the result. An element that is not an attribute is skipped.
+//
+// A missing key is an error unless inList is true, because the elements of a list need no keys.
 func (r *xesReader) readAttribute(to []Attribute, inList bool) ([]Attribute, error) {
 	kind, isAttribute := kindOf(r.tags.name())
 	if !isAttribute {
@@ -219,7 +227,7 @@ func (r *xesReader) readAttribute(to []Attribute, inList bool) ([]Attribute, err
 	isCollection := kind == List || kind == Container
 	attr := Attribute{Key: r.names.intern(key), Kind: kind, NoValue: !hasValue && !isCollection}
 	if kind == Date || kind == Int || kind == Float {
-		attr.Text = value // these seldom recur, and would fill the interner
+		attr.Text = value // not interned, because such values seldom recur and would fill the interner
 	} else {
 		attr.Text = r.names.intern(value)
 	}
@@ -245,7 +253,8 @@ func (r *xesReader) readAttribute(to []Attribute, inList bool) ([]Attribute, err
 	}
 }
 
-// readValues reads the content of <values>.
+// readValues reads a <values> element, which wraps the elements of an XES list, and appends those elements to the given
+// slice. The start tag must have just been read.
 func (r *xesReader) readValues(to []Attribute) ([]Attribute, error) {
 	for {
 		token, err := r.tags.next()
@@ -263,7 +272,7 @@ func (r *xesReader) readValues(to []Attribute) ([]Attribute, error) {
 	}
 }
 
-// skip skips the element whose start tag was just read.
+// skip discards the rest of the XML element whose start tag has just been read, including any nested elements.
 func (r *xesReader) skip() error {
 	for level := 1; level > 0; {
 		kind, err := r.tags.next()
@@ -279,7 +288,7 @@ func (r *xesReader) skip() error {
 	return nil
 }
 
-// charge adds n bytes to the size of the current trace and enforces its limit.
+// charge adds n bytes to the size of the current trace. It returns an error if the size then exceeds Limits.Trace.
 func (r *xesReader) charge(n int) error {
 	r.size += n
 	if r.size > r.o.Limits.Trace {

@@ -7,10 +7,10 @@ import (
 	"slices"
 )
 
-// extension declares where the keys with a prefix are defined.
+// extension is an XES extension: a named set of attribute keys that share a prefix, such as "org" in org:group.
 type extension struct{ Name, Prefix, URI string }
 
-// standardExtensions are the extensions that every log declares.
+// standardExtensions lists the extensions that xesWriter declares in every log.
 var standardExtensions = []extension{
 	{"Concept", "concept", "http://www.xes-standard.org/concept.xesext"},
 	{"Lifecycle", "lifecycle", "http://www.xes-standard.org/lifecycle.xesext"},
@@ -18,15 +18,16 @@ var standardExtensions = []extension{
 	{"Time", "time", "http://www.xes-standard.org/time.xesext"},
 }
 
-// xesWriter streams a log in XES (IEEE 1849), case by case. Its globals declare that every case has
-// a name, and every event a name and a time.
+// xesWriter writes an event log in the XES format (IEEE 1849), one case at a time. The log's header declares that every
+// case has a name, and that every event has a name and a time.
 type xesWriter struct {
 	b       *bufio.Writer
 	scratch []byte
 }
 
-// newXESWriter starts a log. Keys with non-standard prefixes need extensions that define
-// them. A write error is returned by Close at the latest.
+// newXESWriter returns a writer for an XES event log, and writes the log's header. The more parameter declares
+// extensions for any attribute keys with non-standard prefixes. Output is buffered, so a write error may not be
+// reported until Close.
 func newXESWriter(w io.Writer, more ...extension) *xesWriter {
 	x := &xesWriter{b: bufio.NewWriterSize(w, 64<<10)}
 	x.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n" +
@@ -34,7 +35,8 @@ func newXESWriter(w io.Writer, more ...extension) *xesWriter {
 	for _, e := range slices.Concat(standardExtensions, more) {
 		x.raw("\t<extension name=\"", e.Name, "\" prefix=\"", e.Prefix, "\" uri=\"", e.URI, "\"/>\n")
 	}
-	// The values of globals are defaults, which are never needed: see checkComplete.
+	// Declare the attributes that every case and event has. The default values given here are never used, because Write
+	// rejects a case that lacks these attributes.
 	x.raw("\t<global scope=\"trace\">\n\t\t<string key=\"concept:name\" value=\"UNKNOWN\"/>\n\t</global>\n" +
 		"\t<global scope=\"event\">\n\t\t<string key=\"concept:name\" value=\"UNKNOWN\"/>\n" +
 		"\t\t<date key=\"time:timestamp\" value=\"1970-01-01T00:00:00Z\"/>\n\t</global>\n" +
@@ -43,9 +45,9 @@ func newXESWriter(w io.Writer, more ...extension) *xesWriter {
 	return x
 }
 
-// Write adds a case: its attributes, then its events in order. Characters that XML
-// cannot hold become U+FFFD, and an attribute without a value is omitted. Only the Attrs
-// of an event are written.
+// Write adds a case to the log, with its attributes and its events in order. It returns an error if the case has no ID,
+// or if an event has no name or time. Characters that XML does not allow become U+FFFD, and attributes without a value
+// are omitted.
 func (x *xesWriter) Write(t *Trace) error {
 	if err := checkComplete(t); err != nil {
 		return err
@@ -65,13 +67,14 @@ func (x *xesWriter) Write(t *Trace) error {
 	return err
 }
 
-// Close ends the log. It does not close the underlying writer.
+// Close writes the end of the log and flushes the buffer. It does not close the underlying writer.
 func (x *xesWriter) Close() error {
 	x.raw("</log>\n")
 	return x.b.Flush()
 }
 
-// checkComplete checks that a case has a name, and its events a name and an instant.
+// checkComplete returns an error if a case has no ID, or if any of its events has no activity name or no time. The XES
+// and OCEL writers require these attributes.
 func checkComplete(t *Trace) error {
 	if t.ID() == "" {
 		return newError("case %d has no concept:name", t.Index+1)
@@ -86,8 +89,8 @@ func checkComplete(t *Trace) error {
 	return nil
 }
 
-// attribute writes an attribute and its children. One that is marked NoValue is left out, because XES has no null, and
-// an empty value would be a different statement, or an invalid number or date.
+// attribute writes attr and its nested attributes as XES elements. It writes nothing if attr.NoValue is set, because
+// XES has no null. An empty value would mean something else, and would be invalid for a number or a date.
 func (x *xesWriter) attribute(indent string, attr *Attribute) {
 	if attr.NoValue {
 		return
@@ -97,11 +100,11 @@ func (x *xesWriter) attribute(indent string, attr *Attribute) {
 
 	x.raw(indent, "<", kind, " key=\"")
 	x.text(attr.Key)
-	if !isList && attr.Kind != Container { // these two have children instead of a value
+	if !isList && attr.Kind != Container { // lists and containers have children instead of a value
 		x.raw("\" value=\"")
 		x.text(attr.Text)
 	}
-	if len(attr.Children) == 0 && !isList { // even an empty list has its <values>
+	if len(attr.Children) == 0 && !isList { // a list needs a <values> element even if it is empty
 		x.raw("\"/>\n")
 		return
 	}
@@ -122,15 +125,15 @@ func (x *xesWriter) attribute(indent string, attr *Attribute) {
 	x.raw("</", kind, ">\n")
 }
 
-// raw writes literal XML. The buffer keeps any error until Flush.
+// raw writes the parts without escaping them. Any error is reported by a later Flush of x.b.
 func (x *xesWriter) raw(parts ...string) {
 	for _, p := range parts {
 		_, _ = x.b.WriteString(p)
 	}
 }
 
-// text writes an escaped attribute value.
+// text writes s with XML escaping, for use inside a quoted attribute value.
 func (x *xesWriter) text(s string) {
 	x.scratch = append(x.scratch[:0], s...)
-	_ = xml.EscapeText(x.b, x.scratch) // the buffer keeps the error
+	_ = xml.EscapeText(x.b, x.scratch) // a later Flush reports any error
 }

@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// tagReader reads the tags of an untrusted XML file. It bounds the length of a token and the depth of nesting, which
-// encoding/xml does not.
+// tagReader reads the start and end tags of an untrusted XML file. Unlike encoding/xml alone, it limits the length of
+// each token and the depth of nesting.
 type tagReader struct {
 	in       *tokenLimiter
 	decoder  *xml.Decoder
@@ -18,7 +18,7 @@ type tagReader struct {
 
 	start     xml.StartElement // the latest start tag
 	line, col int              // where the latest token begins
-	open      []xml.Name       // the elements that have not ended
+	open      []xml.Name       // the elements that have started but not yet ended
 	hasRoot   bool
 }
 
@@ -30,11 +30,12 @@ const (
 	tokenClose                  // </name>, and the second half of <name …/>
 )
 
-// newTagReader returns a reader for a file in UTF-8, or an error if the file begins like another format.
+// newTagReader returns a reader for the tags of a UTF-8 XML file. It skips a byte order mark. It returns an error if
+// the file is recognisably something else, such as a zip archive or UTF-16 text.
 func newTagReader(r io.Reader, limits Limits) (*tagReader, error) {
 	buffered := bufio.NewReader(r)
 	skipByteOrderMark(buffered)
-	head, _ := buffered.Peek(4) // an error is left to a later read
+	head, _ := buffered.Peek(4) // a later read returns any error
 	if problem := checkMagic(head); problem != nil {
 		return nil, problem.at(1, 1)
 	}
@@ -45,7 +46,8 @@ func newTagReader(r io.Reader, limits Limits) (*tagReader, error) {
 	return &tagReader{in: in, decoder: decoder, maxDepth: limits.Depth}, nil
 }
 
-// acceptASCII is called for a declared encoding other than UTF-8. It accepts only ASCII, which needs no conversion.
+// acceptASCII is the CharsetReader of the XML decoder, which calls it when a file declares an encoding other than
+// UTF-8. It accepts only US-ASCII, which needs no conversion.
 func acceptASCII(encoding string, in io.Reader) (io.Reader, error) {
 	if !strings.EqualFold(encoding, "us-ascii") {
 		return nil, newError("the encoding %q is not supported: convert the file to UTF-8", clip(encoding))
@@ -53,13 +55,16 @@ func acceptASCII(encoding string, in io.Reader) (io.Reader, error) {
 	return in, nil
 }
 
-// next reads the next tag. It skips comments, processing instructions and text, which no log uses.
+// next reads the next start or end tag, and returns its kind, or tokenEnd at the end of the file. It skips comments,
+// processing instructions and text, because XES keeps all its data in tags. It returns an error for malformed XML, and
+// for declarations such as <!DOCTYPE>.
 func (r *tagReader) next() (tokenKind, error) {
 	for {
 		r.line, r.col = r.decoder.InputPos()
 		r.in.used = 0
 
-		// Unlike RawToken, Token would keep every namespace that the open elements declare, which can be millions.
+		// Use RawToken, because Token would remember every namespace that the open elements declare, and there can be
+		// millions.
 		token, err := r.decoder.RawToken()
 		if r.in.err != nil {
 			return 0, r.locate(r.in.err)
@@ -86,7 +91,8 @@ func (r *tagReader) next() (tokenKind, error) {
 	}
 }
 
-// enter opens an element.
+// enter handles a start tag, by pushing the element onto r.open. It returns an error if the element is a second root,
+// or is nested too deeply.
 func (r *tagReader) enter(start xml.StartElement) error {
 	if len(r.open) == 0 && r.hasRoot {
 		return r.locate(newError("there is a second element after the root"))
@@ -101,7 +107,8 @@ func (r *tagReader) enter(start xml.StartElement) error {
 	return nil
 }
 
-// leave closes the innermost element, which must have that name.
+// leave handles an end tag, by popping the innermost element from r.open. It returns an error if the tag does not match
+// that element.
 func (r *tagReader) leave(name xml.Name) error {
 	if len(r.open) == 0 {
 		return r.locate(newError("</%s> has no opening tag", clip(name.Local)))
@@ -115,7 +122,8 @@ func (r *tagReader) leave(name xml.Name) error {
 	return nil
 }
 
-// finish checks, at the end of the file, that there was a root element and that it was closed.
+// finish checks that the document is complete once the end of the file has been reached. It returns an error if there
+// was no root element, or if an element is still open.
 func (r *tagReader) finish() error {
 	if !r.hasRoot {
 		return r.locate(newError("there is no XML element"))
@@ -130,7 +138,7 @@ func (r *tagReader) finish() error {
 // name returns the name of the latest start tag, without its namespace prefix.
 func (r *tagReader) name() string { return r.start.Name.Local }
 
-// attr returns the value of an XML attribute of the latest start tag.
+// attr returns the value of the named XML attribute in the latest start tag, and whether the tag has that attribute.
 func (r *tagReader) attr(name string) (string, bool) {
 	for _, attr := range r.start.Attr {
 		if attr.Name.Local == name && attr.Name.Space != "xmlns" {
@@ -140,10 +148,10 @@ func (r *tagReader) attr(name string) (string, bool) {
 	return "", false
 }
 
-// locate gives an error the position of the latest token.
+// locate sets the line and column of err to those of the latest token, and returns err.
 func (r *tagReader) locate(err *Error) error { return err.at(r.line, r.col) }
 
-// decodingError describes an error of the decoder, or of a reader below it.
+// decodingError converts an error from the XML decoder, or from the readers that feed it, to an [*Error].
 func decodingError(err error) *Error {
 	if own, ok := errors.AsType[*Error](err); ok {
 		return own
@@ -154,15 +162,16 @@ func decodingError(err error) *Error {
 	return errRead(err)
 }
 
-// clip shortens input that is quoted in a message.
+// clip truncates text to 60 bytes, so that untrusted input cannot make an error message very long.
 func clip(text string) string { return text[:min(len(text), 60)] }
 
-// tokenLimiter bounds the bytes read for one token. An xml.Decoder reads it only through ReadByte.
+// tokenLimiter limits the bytes that an xml.Decoder may read for one token. The caller resets the used field before
+// each token. Only ReadByte needs to enforce the limit, because the decoder calls no other method.
 type tokenLimiter struct {
 	*bufio.Reader
 	used, limit int
-	// err is why reading stopped before the end of the file. The decoder would first return the text up to there, or
-	// blame its syntax.
+	// err records why reading stopped before the end of the file. Check it before the decoder's result, because the
+	// decoder may return the partial text or report a syntax error instead.
 	err *Error
 }
 

@@ -26,15 +26,17 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
-// authority issues the certificates of one host, for a server that has no public name.
+// authority is a private certificate authority (CA) that issues the TLS certificates for one host. It provides HTTPS
+// for a server that has no public name. Officers install its root certificate on their computers.
 //
-// Desks install its root, so whoever steals its files must not be able to pose as another site. The root signs
-// one intermediate, and its key is never stored. Both may vouch only for the host, and only as a web server.
-// Some systems ignore such limits in a root; all enforce them in an intermediate.
+// Somebody who steals the CA's file must not be able to impersonate other sites to those computers. The root and the
+// intermediate certificate are therefore constrained to the host, and to server authentication. The intermediate is
+// needed because some systems ignore constraints in a root. The root's key signs only the intermediate, and is never
+// stored.
 type authority struct {
 	host         string
 	root, issuer *x509.Certificate
-	key          crypto.Signer // of issuer
+	key          crypto.Signer // the private key of issuer, the intermediate certificate
 	now          func() time.Time
 
 	mu   sync.Mutex
@@ -43,15 +45,18 @@ type authority struct {
 
 const (
 	authorityLifetime = 10 * 365 * 24 * time.Hour
-	leafLifetime      = 90 * 24 * time.Hour // it is replaced when half of that is over
-	clockSlack        = 48 * time.Hour      // how far a desk's clock may be behind
+	// the validity of the server's certificate, which is replaced halfway through
+	leafLifetime = 90 * 24 * time.Hour
+	// certificates are backdated by this much, in case a client's clock is behind
+	clockSlack = 48 * time.Hour
 )
 
-// openAuthority reads the authority of a host from a folder. It makes one if there is none, or if that would expire
-// before a new certificate does.
+// openAuthority loads the server's private certificate authority for host from a file in folder. It creates and saves a
+// new authority if there is no such file. It also replaces an authority whose root would expire before a newly issued
+// server certificate does.
 func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) (*authority, error) {
 	auth := &authority{host: host, now: now}
-	// An IPv6 address has colons, which Windows does not allow in a file name.
+	// Replace the colons of an IPv6 address, which Windows does not allow in a file name.
 	file := filepath.Join(folder, strings.ReplaceAll(host, ":", "-")+".pem")
 
 	stored, err := os.ReadFile(file)
@@ -59,7 +64,8 @@ func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) 
 		return nil, err
 	}
 	if err == nil {
-		// A damaged file is reported and not replaced, because every desk would have to install the new root.
+		// Report a damaged file rather than replacing it, because a new root would have to be installed on every
+		// officer's computer.
 		if err := auth.decode(stored); err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
@@ -72,7 +78,8 @@ func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) 
 	if err != nil {
 		return nil, err
 	}
-	// Files in the folder are taken for an earlier authority, whose root the desks may have installed.
+	// Any file in the folder suggests an earlier authority. Officers may have installed its root, and must now install
+	// the new root.
 	if earlier, _ := os.ReadDir(folder); len(earlier) > 0 { // the folder may not exist yet
 		log.Error("the address has changed or its certificate has expired; every desk must install the new one from /trust", "host", host)
 	}
@@ -85,7 +92,8 @@ func openAuthority(folder, host string, now func() time.Time, log *slog.Logger) 
 	return auth, nil
 }
 
-// saveAuthority writes the result of newAuthority to a file in folder, which it creates if necessary.
+// saveAuthority writes a certificate authority, as encoded by newAuthority, to file. It first creates folder, the
+// file's directory, if necessary.
 func saveAuthority(folder, file string, encoded []byte) error {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return err
@@ -96,7 +104,9 @@ func saveAuthority(folder, file string, encoded []byte) error {
 	})
 }
 
-// newAuthority returns the intermediate, the root and the intermediate's key, as PEM.
+// newAuthority creates a private certificate authority that can issue certificates only for host. It returns three PEM
+// blocks: the intermediate certificate, the root certificate, and the intermediate's private key. The root's private
+// key is discarded.
 func newAuthority(host string, now time.Time) ([]byte, error) {
 	root, rootKey, err := issue(limitedTo(host, "motcua "+host, 1, now), nil, nil)
 	if err != nil {
@@ -118,19 +128,23 @@ func newAuthority(host string, now time.Time) ([]byte, error) {
 	), nil
 }
 
-// limitedTo describes an authority for a host and the names below it. A kind of name without a constraint would be
-// free, so DNS names, IP addresses, e-mail addresses and URIs each have one.
+// limitedTo returns the template for a CA certificate that can issue server certificates only for host and its
+// subdomains. The host may also be an IP address. The name parameter is the certificate's common name, and pathLength
+// is the number of intermediate CAs allowed below it.
+//
+// X.509 permits any name of a type that has no constraint. The template therefore constrains DNS names, IP addresses,
+// e-mail addresses and URIs.
 func limitedTo(host, name string, pathLength int, now time.Time) *x509.Certificate {
 	nothing := []string{"invalid"} // RFC 2606 reserves this domain, so it permits no real name
 	template := &x509.Certificate{
-		Subject:   pkix.Name{CommonName: name[:min(len(name), 64)]}, // the limit of RFC 5280
+		Subject:   pkix.Name{CommonName: name[:min(len(name), 64)]}, // RFC 5280 allows at most 64 characters
 		NotBefore: now.Add(-clockSlack),
 		NotAfter:  now.Add(authorityLifetime),
 
 		IsCA:                  true,
 		BasicConstraintsValid: true,
 		MaxPathLen:            pathLength,
-		MaxPathLenZero:        pathLength == 0, // package x509 would otherwise take 0 for no limit
+		MaxPathLenZero:        pathLength == 0, // package x509 would otherwise treat 0 as unlimited
 		KeyUsage:              x509.KeyUsageCertSign,
 		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 
@@ -140,8 +154,8 @@ func limitedTo(host, name string, pathLength int, now time.Time) *x509.Certifica
 		PermittedURIDomains:         nothing,
 	}
 
-	// The host is either an IP address or a DNS name, and the other kind must be ruled out. For an address, the DNS
-	// names stay limited to nothing. For a name, all addresses are excluded, because an empty list would permit any.
+	// Permit only the type of name that the host has. For an IP address, DNS names stay limited to "invalid". For a DNS
+	// name, exclude all IP addresses, because an empty list of permitted ranges would allow any address.
 	if address, err := netip.ParseAddr(host); err == nil {
 		bits := address.BitLen()
 		template.PermittedIPRanges = []*net.IPNet{{IP: address.AsSlice(), Mask: net.CIDRMask(bits, bits)}}
@@ -156,7 +170,8 @@ func limitedTo(host, name string, pathLength int, now time.Time) *x509.Certifica
 	return template
 }
 
-// issue makes a key and its certificate, which signs itself if parent is nil.
+// issue generates a new private key and a certificate for it, based on template. The certificate is signed by parent
+// with parentKey. If parent is nil, the certificate is self-signed.
 func issue(template, parent *x509.Certificate, parentKey crypto.Signer) (*x509.Certificate, crypto.Signer, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -175,7 +190,7 @@ func issue(template, parent *x509.Certificate, parentKey crypto.Signer) (*x509.C
 	return certificate, key, err
 }
 
-// decode sets the certificates and the key from what newAuthority has returned.
+// decode sets a.issuer, a.root and a.key from the PEM blocks that newAuthority produced.
 func (a *authority) decode(stored []byte) error {
 	pair, err := tls.X509KeyPair(stored, stored)
 	if err != nil {
@@ -188,15 +203,15 @@ func (a *authority) decode(stored []byte) error {
 	return err
 }
 
-// certificate returns the server's certificate, which is kept only in memory. It issues one at the first handshake,
-// and again when half of its life is over.
+// certificate returns the server's TLS certificate, for use as tls.Config.GetCertificate. It issues a certificate at
+// the first handshake, and a new one whenever half of leafLifetime has passed. The certificate is kept only in memory.
 func (a *authority) certificate(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
 	now := a.now()
 	if a.leaf != nil {
-		hasBegun := now.After(a.leaf.Leaf.NotBefore) // false if the clock was set far back
+		hasBegun := now.After(a.leaf.Leaf.NotBefore) // false if the system clock was set far back
 		hasHalfLeft := now.Add(leafLifetime / 2).Before(a.leaf.Leaf.NotAfter)
 		if hasBegun && hasHalfLeft {
 			return a.leaf, nil

@@ -18,28 +18,33 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Backend is an engine, with what needs its store.
+// Backend is what a [Server] serves: an engine, together with the operations that need direct access to the engine's
+// database. The serve command builds it.
 type Backend struct {
 	Engine *engine.Engine
-	// Database is the value of --db, for messages.
+	// Database is the value of the --db flag, for use in messages.
 	Database string
-	// Backup writes and verifies a copy of the database, atomically. It returns the cases that are damaged in both.
+	// Backup writes a copy of the database to file atomically, and verifies the copy. It returns the cases that are
+	// damaged in both the database and the copy.
 	Backup func(ctx context.Context, file string, options backup.Options) ([]view.DamagedCase, error)
-	// NewExport returns an export of the journals of a district.
+	// NewExport returns an Export that writes a district's journals as an event log.
 	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)
-	// Docs is the documentation, or nil.
+	// Docs holds the documentation that the web UI shows, or is nil.
 	Docs fs.FS
-	// DemoClock is the pace of a sample city, or nil.
+	// DemoClock controls the simulation if the server runs the demo. Otherwise it is nil.
 	DemoClock *DemoClock
 
-	// The rest is for metrics and alerts.
+	// The remaining fields are used for metrics and alerts.
 	Version  string
-	Postgres *postgres.Store   // nil for another store
-	SQLite   *sqlite.Store     // nil for another store
-	Folders  map[string]string // whose disks are watched, by what they hold
+	Postgres *postgres.Store // nil unless the database is PostgreSQL
+	SQLite   *sqlite.Store   // nil unless the database is SQLite
+	// the folders whose free space is monitored, keyed by "database", "attachments" or "backups"
+	Folders map[string]string
 }
 
-// Export writes a download for auditors, as the web UI requests it.
+// Export writes the file that an auditor has asked to download in the web UI. If format is "db", the file is a copy of
+// the district's database without personal data. Any other format gives the district's journals as a gzipped XES event
+// log, with activity names in the given language.
 func (b Backend) Export(ctx context.Context, to io.Writer, format, district string, lang i18n.Lang) error {
 	if format == "db" {
 		return b.exportDatabase(ctx, to, district)
@@ -53,8 +58,9 @@ func (b Backend) Export(ctx context.Context, to io.Writer, format, district stri
 	return errors.Join(export.XES(ctx, packed), packed.Close())
 }
 
-// exportDatabase writes an audit copy of a district, or of all for "", to a temporary file. It sends the copy once it
-// is complete.
+// exportDatabase writes a copy of a district's database for auditors, without personal data, attachments or secrets. If
+// district is "", the copy covers all districts. The copy is built in a temporary file, so nothing is sent to the
+// writer until the copy is complete.
 func (b Backend) exportDatabase(ctx context.Context, to io.Writer, district string) error {
 	folder, err := os.MkdirTemp("", "motcua-audit-")
 	if err != nil {

@@ -25,25 +25,31 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Backups makes a copy of the database every night. It goes by what a file contains, because a folder may also have the
-// backups of a database that was lost, or of a copy. It must not be copied after first use.
+// Backups makes a backup of the database every night, and deletes old backups. The folder may also hold backups of
+// another database, such as a lost one or a test copy. Backups therefore recognises its own files by their content, not
+// only by their names.
+//
+// A Backups must not be copied after first use.
 type Backups struct {
 	// Folder holds the backups, and is created if it is missing. If it is "", no backups are made.
 	Folder string
-	// Engine has the database.
+	// Engine is the engine whose database is backed up.
 	Engine *engine.Engine
-	// Write writes and verifies a backup, atomically. It returns the cases that are damaged in it.
+	// Write writes a backup to file atomically, and verifies it. It returns the cases that are damaged in the backup.
 	Write func(ctx context.Context, file string) ([]view.DamagedCase, error)
-	// Log, if set, is told of the files that are left alone, and of a backup with damaged cases.
+	// Log, if set, receives warnings about backups with damaged cases, and about files that may belong to another
+	// database.
 	Log *slog.Logger
 
-	since  atomic.Pointer[time.Time] // when the server started, or last found the database empty
-	newest atomic.Pointer[string]    // the database's newest backup, once Ensure has found one
-	others atomic.Pointer[[]string]  // the backups of other databases that Ensure has found
+	since atomic.Pointer[time.Time] // when the server started, or last found the database empty
+	// the path of this database's newest backup; nil until Ensure has found or made one
+	newest atomic.Pointer[string]
+	others atomic.Pointer[[]string] // the backups of other databases that Ensure has found in Folder
 }
 
-// A backup is due from backupHour, local time. A machine that is off at night makes it in the morning. Its name is the
-// stem of its day, perhaps a dot and a number, and ".db".
+// Each day's backup is due from backupHour, local time. A machine that is switched off at night makes the backup when
+// it starts. The file name is the date in the layout backupStem, an optional number, and ".db": for example,
+// motcua-2026-03-02.db or motcua-2026-03-02.2.db.
 const (
 	backupHour     = 2
 	backupsKept    = 14
@@ -53,9 +59,11 @@ const (
 
 var backupName = regexp.MustCompile(`^motcua-\d{4}-\d\d-\d\d(\.\d+)?\.db$`)
 
-// CheckNoBackups is for a database db that is missing or empty. It fails if a folder has a nightly backup with data, or
-// one that cannot be read, or if [FindRescued] finds a file. The database has then probably been lost, and must not be
-// set up anew.
+// CheckNoBackups stops a lost database from being replaced by a new, empty one. Call it when the database is missing or
+// empty, and pass the folder of nightly backups and the database's path or URL.
+//
+// It returns an error with advice for the operator if there are signs of earlier data. One sign is a nightly backup
+// that has data or cannot be read. The other is an emergency copy that the server has saved; see [FindRescued].
 func CheckNoBackups(ctx context.Context, folder, db string) error {
 	if rescued, ok := FindRescued(folder, db); ok {
 		return cli.BadInput("the database is missing or empty; check --db. %v", rescued.Advice(db))
@@ -63,14 +71,14 @@ func CheckNoBackups(ctx context.Context, folder, db string) error {
 
 	hasIncompatible := false
 	command := restoreCommand(ctx, folder, db, func(backup cli.BackupFile, err error) bool {
-		if errors.Is(err, store.ErrEdition) { // a restore would refuse it
+		if errors.Is(err, store.ErrEdition) { // a restore would refuse this backup, so do not recommend it
 			hasIncompatible = true
 			return false
 		}
 		if err != nil { // a file that cannot be read may have data
 			return true
 		}
-		return backup.HasData // the backup of an empty database is no sign of a loss
+		return backup.HasData // a backup of an empty database does not indicate a loss
 	})
 
 	switch {
@@ -82,15 +90,18 @@ func CheckNoBackups(ctx context.Context, folder, db string) error {
 	return nil
 }
 
-// Rescued is a file that [sqlite.Store.Rescue] has saved beside a database.
+// Rescued describes an emergency copy of a SQLite database. The server saves such a copy in the database's folder if
+// the database file is deleted or moved while in use; see [sqlite.Store.Rescue].
 type Rescued struct {
 	File string
-	At   time.Time // when it was saved
+	At   time.Time // when the copy was saved
 }
 
-// FindRescued returns the newest rescued file beside db. It reports false if there is none, or if a nightly backup in
-// folder is newer: the rescued file is then left over from an earlier loss, and lacks the work done since. It also
-// reports false if db is on PostgreSQL, where nothing is rescued.
+// FindRescued looks for an emergency copy of the database, which the server saves if the SQLite file is deleted or
+// moved while in use. It returns the newest such copy in the database's directory. There is never one for PostgreSQL.
+//
+// The copy is ignored if the given folder of nightly backups holds a newer file. The copy is then left over from an
+// earlier incident, and lacks later work.
 func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 	if cli.IsPostgres(db) {
 		return Rescued{}, false
@@ -102,10 +113,10 @@ func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 		rescued[i] = filepath.Join(dir, rescued[i])
 	}
 
-	// The rescued files come last, so that one of them wins over a backup with the same time of modification.
+	// Put the emergency copies last, so that a copy wins over a backup with the same modification time.
 	for _, file := range slices.Concat(backupFiles(folder), rescued) {
 		info, err := os.Stat(file)
-		if err != nil { // such as a file that was removed after the listing; without a time it cannot be ranked
+		if err != nil { // the file may have been removed since the listing, and cannot be compared without a time
 			continue
 		}
 		if !info.ModTime().Before(newest.At) {
@@ -118,23 +129,27 @@ func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 	return newest, true
 }
 
-// Advice says, in full sentences, how to put the file in the place of db. The file is copied and not renamed, because
-// SQLite destroys a database that it opens beside the -wal of another.
+// Advice returns instructions that tell the operator how to replace the database at db with the emergency copy r.File.
+// They say to copy the file rather than rename it, because SQLite destroys a database that it opens next to another
+// database's -wal file.
 func (r Rescued) Advice(db string) i18n.Text {
 	return i18n.T("The server saved the data as %[1]q at %[3]s. Unless you have a later backup, move what is left of %[2]q (also its -wal and -shm files) to another folder, and then copy %[1]q to %[2]q. Delete the rescued file after the next backup.", r.File, db, r.At.Format("15:04 02/01/2006"))
 }
 
-// CheckNotSetUpAnew fails if a folder has nightly backups of districts of the database db, which is open as st, and all
-// of them come from another set-up. The database has then taken the place of a lost one, and would issue its numbers
-// again.
+// CheckNotSetUpAnew detects a database that was set up from scratch in place of a lost one, and would therefore issue
+// the same case numbers again. It is called when the server starts, with the folder of nightly backups, the database's
+// path or URL, and the open database.
+//
+// It returns an error if a backup has a district with the same name as one in the database, but the two districts were
+// created separately. Once the folder also has a backup of this database, the check passes.
 func CheckNotSetUpAnew(ctx context.Context, folder, db string, st store.Store) error {
-	// A district's secret tells it from one that was set up again under the same name. A file that cannot be read has
-	// no secrets to compare, so its error is not needed.
+	// Compare the random secret that each district gets when it is created, which differs if the district was set up
+	// again under the same name. Ignore read errors, because an unreadable file has no secrets to compare.
 	hasOwn := false
 	command := restoreCommand(ctx, folder, db, func(backup cli.BackupFile, _ error) (isOfOtherSetup bool) {
 		for district, theirs := range backup.Secrets {
 			ours, err := st.Secret(ctx, district)
-			if err != nil { // such as for a district that the database does not have
+			if err != nil { // for example, the database does not have this district
 				continue
 			}
 			if bytes.Equal(ours, theirs) {
@@ -146,16 +161,17 @@ func CheckNotSetUpAnew(ctx context.Context, folder, db string, st store.Store) e
 		return isOfOtherSetup
 	})
 
-	// A backup of this very set-up shows that it has been in use with this folder before. The other files then only
-	// raise the alert backup_foreign, and do not keep the server from starting.
+	// A backup of this database shows that it has already been used with this folder. Let the server start; the other
+	// backups only raise an alert.
 	if hasOwn || command == "" {
 		return nil
 	}
 	return cli.BadInput("this database was newly set up, but %q has backups of the same district from another database, so case numbers could be issued twice. Check --db, or move this database away and restore the newest backup:\n  %s\nIf you do want a new set-up, name another folder with --backups.", folder, command)
 }
 
-// AdviseOfDamage adds the way out to an error which says that the SQLite file db is corrupt. It returns other errors
-// unchanged.
+// AdviseOfDamage adds recovery instructions for the operator to an error which says that a SQLite database is corrupt.
+// It takes the folder of nightly backups and the database's path, so that it can suggest a backup to restore. Any other
+// error is returned unchanged.
 func AdviseOfDamage(ctx context.Context, folder, db string, err error) error {
 	damage, ok := errors.AsType[i18n.Error](err)
 	if !ok || !errors.Is(err, store.ErrCorrupt) || cli.IsPostgres(db) {
@@ -166,39 +182,43 @@ func AdviseOfDamage(ctx context.Context, folder, db string, err error) error {
 	return &cli.ExitError{Status: cli.StatusFailed, Cause: err, Message: message}
 }
 
-// remedyOfDamage returns the way out of a corrupt database: a rescued file, else removing a foreign -wal, else a
-// restore.
+// remedyOfDamage returns instructions for recovering from a corrupt SQLite database at db. It prefers an emergency copy
+// that the server has saved; see [FindRescued]. Otherwise, if the -wal file seems to belong to another database, the
+// advice is to move that file away. The last resort is to restore the newest backup in folder.
 func remedyOfDamage(ctx context.Context, folder, db string) i18n.Text {
 	if rescued, ok := FindRescued(folder, db); ok {
 		return rescued.Advice(db)
 	}
-	// A backup was probably copied over the database while the -wal of the old one was still there. SQLite mixes them.
+	// A backup was probably copied over the database while the old database's -wal file was still there. SQLite then
+	// mixes the two.
 	if cli.HasForeignWAL(db) {
 		return i18n.T("The database file itself may be intact. Move only its -wal and -shm files to another folder, and try again. Until then, do not open it with another program.")
 	}
 
-	// The command is advice to follow, so it must not name a backup that is unreadable or empty. CheckNoBackups counts
-	// an unreadable one, because it asks whether data may exist.
+	// Recommend only a backup that is readable and has data, because the operator will run this command.
 	command := restoreCommand(ctx, folder, db, func(backup cli.BackupFile, err error) bool {
 		if err != nil {
 			return false
 		}
 		return backup.HasData
 	})
-	if command == "" { // the operator may keep a backup elsewhere, and fills in its name
+	if command == "" { // the operator may have a backup elsewhere, and can fill in its name
 		command = `motcua restore FILE --db "` + db + `"`
 	}
 	return i18n.T("If --db is right, move the damaged database file with its -wal and -shm files to another folder and keep them. Then restore the newest backup:\n  %s", command)
 }
 
-// restoreCommand returns the command that restores into db the nightly backup with the latest content among those that
-// match, or "" if none does.
+// restoreCommand returns a "motcua restore" command line to suggest to the operator. The command restores one of the
+// folder's nightly backups into the given database.
+//
+// The matches function is called for every backup, with any error from reading it, and reports whether the backup is a
+// candidate. restoreCommand chooses the candidate with the most recent data, and returns "" if there is none.
 func restoreCommand(ctx context.Context, folder, db string, matches func(cli.BackupFile, error) bool) (command string) {
 	var latest time.Time
 	for _, file := range backupFiles(folder) {
 		backup, err := cli.ReadBackupFile(ctx, nil, file)
 		if matches(backup, err) && !backup.At.Before(latest) {
-			// %q would double the backslashes of Windows.
+			// Do not use %q, which would double the backslashes in a Windows path.
 			command = `motcua restore "` + file + `" --db "` + cli.Redact(db) + `"`
 			latest = backup.At
 		}
@@ -206,10 +226,15 @@ func restoreCommand(ctx context.Context, folder, db string, matches func(cli.Bac
 	return command
 }
 
-// BeforeConfirmLayout is the name, as a layout of package time, of the backup that is made before a clock is confirmed.
+// BeforeConfirmLayout is the file name, as a layout for [time.Time.Format], of the backup that is made before somebody
+// confirms a jump of the system clock; see [admin.Client.ConfirmClock].
 const BeforeConfirmLayout = "motcua-before-2006-01-02-1504.db"
 
-// beforeConfirm makes a backup that is exempt from the removal of old ones, if any are made.
+// beforeConfirm makes an extra backup, which is never deleted automatically. It does nothing if b.Folder is "".
+//
+// When the system clock jumps, somebody must confirm that the new time is correct, and beforeConfirm runs just before
+// that. If the clock was wrong after all, journal entries dated in the future cannot be undone, but the operator can
+// restore this backup.
 func (b *Backups) beforeConfirm(ctx context.Context) error {
 	if b.Folder == "" {
 		return nil
@@ -221,22 +246,25 @@ func (b *Backups) beforeConfirm(ctx context.Context) error {
 	return err
 }
 
-// run makes backups until ctx ends, if there is a folder for them. While the clock is untrusted, it goes by the last
-// trusted instant, because a backup that is named for a day in the future would pass for the newest.
+// run makes the nightly backups until ctx is cancelled. It checks every backupInterval whether a backup is due, which
+// also retries a failed backup. It returns immediately if b.Folder is "".
+//
+// If the engine has detected a suspicious jump of the system clock, run uses the last trusted time instead. Otherwise a
+// backup could be named after a future date, and would then be mistaken for the newest.
 func (b *Backups) run(ctx context.Context) {
 	if b.Folder == "" {
 		return
 	}
 
 	for ctx.Err() == nil {
-		// If UntrustedClock fails, the backup is tried by the system clock rather than skipped.
+		// If UntrustedClock fails, use the system clock rather than skip the backup.
 		now := time.Now()
 		if untrusted, _ := admin.UntrustedClock(ctx, b.Engine); untrusted != nil {
 			now = untrusted.Trusted.Local()
 		}
 
 		err := b.Ensure(ctx, now)
-		if ctx.Err() != nil { // a backup that the shutdown has interrupted is no failure
+		if ctx.Err() != nil { // the shutdown interrupted the backup, which is not a failure
 			return
 		}
 		if err != nil {
@@ -250,13 +278,17 @@ func (b *Backups) run(ctx context.Context) {
 	}
 }
 
-// Ensure makes the backup that is due at now, unless it exists. After making one, it removes the database's oldest
-// backups beyond 14. An empty database gets no backup. One that awaits approval, or has a damaged case, removes none.
+// Ensure makes the backup for the day that contains the given time, unless that backup exists already or the database
+// is empty. For backups, a new day starts at 02:00.
+//
+// After making a backup, Ensure deletes all but the 14 newest backups of this database. It deletes nothing if the new
+// backup has a damaged case, because an older backup is needed for the repair. It also deletes nothing while the
+// database may be a test copy that shares the folder with its original; see [cli.AwaitsApproval].
 func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 	stem := filepath.Join(b.Folder, now.Add(-backupHour*time.Hour).Format(backupStem))
-	// b.newest may name a file that somebody has removed since, and the backup must then be made again.
+	// Check that the file still exists, because a backup that somebody has deleted must be made again.
 	isOfToday := func(file string) bool { return strings.HasPrefix(file, stem) && exists(file) }
-	// Most calls end here, and are spared opening each backup in the folder.
+	// Most calls return here, which avoids opening every backup in the folder.
 	if newest := b.newest.Load(); newest != nil && isOfToday(*newest) {
 		return nil
 	}
@@ -266,13 +298,13 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 		return err
 	}
 	if isEmpty {
-		b.since.Store(new(time.Now())) // puts off the alert about a missing backup
+		b.since.Store(new(time.Now())) // postpones the alert about a missing backup
 		return nil
 	}
 
-	// Today's backup may exist all the same, made before a restart or by another server.
+	// Today's backup may still exist, if it was made before a restart or by another server.
 	own := b.ownFiles(ctx)
-	if len(own) > 0 { // the alert about the age of the backup needs this one even if today's fails below
+	if len(own) > 0 { // the alert about the backup's age needs this file even if today's backup fails below
 		b.newest.Store(&own[len(own)-1])
 	}
 	if i := slices.IndexFunc(own, isOfToday); i >= 0 {
@@ -280,8 +312,8 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 		return nil
 	}
 
-	// A restored database awaits approval until somebody confirms that it is the one in use. Until then it may be a
-	// copy for testing, which shares the folder with its original.
+	// A restored database awaits approval until somebody confirms that it is the live database. Until then it may be a
+	// test copy that shares the folder with its original.
 	mayBeCopy, err := cli.AwaitsApproval(ctx, b.Engine)
 	if err != nil {
 		return err
@@ -301,18 +333,19 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 			"file", file, "cases", len(damaged))
 	}
 
-	if mayBeCopy { // own may then have the original's backups, which the copy must not delete
+	if mayBeCopy { // own may include the original's backups, which a test copy must not delete
 		return nil
 	}
 	if len(damaged) > 0 { // only an earlier backup can repair the damage
 		return nil
 	}
-	surplus := max(0, len(own)+1-backupsKept) // own lacks the new backup
+	surplus := max(0, len(own)+1-backupsKept) // add 1 for the new backup, which is not in own
 	return removeBackups(own[:surplus])
 }
 
-// unusedBackupName returns the first of stem.db, stem.2.db, stem.3.db and so on that does not exist. A copy for testing
-// leaves the plain name to its original.
+// unusedBackupName returns a file name for a new backup: the first of stem.db, stem.2.db, stem.3.db and so on that does
+// not exist. Set mayBeCopy if the database may be a test copy that shares the folder with the live database. The name
+// stem.db is then skipped, so that it stays free for the live database.
 func unusedBackupName(stem string, mayBeCopy bool) string {
 	if plain := stem + ".db"; !mayBeCopy && !exists(plain) {
 		return plain
@@ -325,7 +358,8 @@ func unusedBackupName(stem string, mayBeCopy bool) string {
 	}
 }
 
-// removeBackups removes files. One that is gone already is no error, because another server may share the folder.
+// removeBackups deletes the given files. It ignores a file that no longer exists, because another server may share the
+// folder and have deleted it.
 func removeBackups(files []string) error {
 	for _, file := range files {
 		if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -335,26 +369,27 @@ func removeBackups(files []string) error {
 	return nil
 }
 
-// ownFiles returns the nightly backups of the database, the oldest day first. For the alerts, it stores in b.others the
-// backups of other databases that have data.
+// ownFiles returns the nightly backups in b.Folder that belong to this database, oldest day first. It logs a warning
+// for every other file that is named like a nightly backup. It also stores in b.others those files that hold another
+// database's data, so that they raise an alert.
 func (b *Backups) ownFiles(ctx context.Context) (own []string) {
 	var others []string
 	defer b.others.Store(&others)
 
 	for _, file := range backupFiles(b.Folder) {
 		backup, err := cli.ReadBackupFile(ctx, b.Engine, file)
-		if backup.IsOwn { // false after any error, so a file that cannot be read is not taken for the database's own
+		if backup.IsOwn { // false after any error, so an unreadable file is never treated as this database's backup
 			own = append(own, file)
 			continue
 		}
 
-		// Only a file that could be read is known to be another database's. It raises an alert only if it has data,
-		// because otherwise there is nothing to restore from it.
+		// Raise an alert only for a file that is readable, and so is known to belong to another database. Ignore a file
+		// without data, because there is nothing to restore from it.
 		isReadable := err == nil
 		if isReadable && backup.HasData {
 			others = append(others, file)
 		}
-		// After a cancellation, the database's own backups cannot be read either, and the warning would mislead.
+		// Do not warn after a cancellation, which makes this database's own backups unreadable too.
 		if b.Log != nil && ctx.Err() == nil {
 			b.Log.Warn("the backup folder has a file that may belong to another database, so the file is never deleted", "file", file, "error", err)
 		}
@@ -362,9 +397,11 @@ func (b *Backups) ownFiles(ctx context.Context) (own []string) {
 	return own
 }
 
-// backupFiles returns the files of a folder that are named like nightly backups, the oldest day first.
+// backupFiles returns the paths of the files in folder that are named like nightly backups, oldest day first. It does
+// not look at their content.
 func backupFiles(folder string) (files []string) {
-	entries, _ := os.ReadDir(folder) // a missing folder has none, and writing a backup reports other errors
+	// a missing folder has no backups, and other errors surface when a backup is written
+	entries, _ := os.ReadDir(folder)
 	for _, entry := range entries {
 		if backupName.MatchString(entry.Name()) {
 			files = append(files, filepath.Join(folder, entry.Name()))
@@ -378,7 +415,7 @@ func exists(file string) bool {
 	return err == nil
 }
 
-// lastTime returns when the database's newest backup was made, or zero if none is known.
+// lastTime returns when the database's newest backup was made, or the zero time if no backup is known.
 func (b *Backups) lastTime() time.Time {
 	if newest := b.newest.Load(); newest != nil {
 		if info, err := os.Stat(*newest); err == nil {
@@ -388,14 +425,16 @@ func (b *Backups) lastTime() time.Time {
 	return time.Time{}
 }
 
-// Somebody must act when the newest backup is older than backupAge, unless the server has started within backupGrace
-// and is still making one.
+// The alert about a missing backup becomes due when the newest backup is older than backupAge. It is never due within
+// backupGrace of the server's start, so that the server has time to make a backup.
 const (
 	backupAge   = 26 * time.Hour
 	backupGrace = time.Hour
 )
 
-// alerts returns the alert about the age of the newest backup, and one if the folder has backups of another database.
+// alerts returns the administrators' alerts about backups. The list always has an alert that the nightly backup is
+// missing. That alert is a countdown, and needs action only once the newest backup is too old. There is a second alert
+// if the folder holds backups of another database.
 func (b *Backups) alerts(now time.Time) (all []adminview.Alert) {
 	if others := b.others.Load(); others != nil && slices.ContainsFunc(*others, exists) {
 		all = append(all, adminview.Alert{

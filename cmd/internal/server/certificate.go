@@ -14,8 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// replaceBy returns when somebody must act on a certificate: a sixth of its life before it expires, but at least a day
-// and a half and at most 14 days. Automatic renewal comes earlier.
+// replaceBy returns the time at which to alert the operator that a certificate has not been renewed. The margin before
+// expiry is a sixth of the certificate's lifetime, but at least 36 hours and at most 14 days. For example, it is 5 days
+// for a 30-day certificate. Automatic renewal normally happens before this time.
 func replaceBy(c *x509.Certificate) time.Time {
 	lifetime := c.NotAfter.Sub(c.NotBefore)
 	margin := min(max(lifetime/6, 36*time.Hour), 14*24*time.Hour)
@@ -28,7 +29,8 @@ var certificateFailure = adminview.Alert{
 	Remedy: i18n.T("Ask the server's operator to check the certificate and key files."),
 }
 
-// certificateAlert returns the alert about a certificate that must be replaced by some time before it expires.
+// certificateAlert returns a list with one alert, which says when the HTTPS certificate expires. The due parameter is
+// the time by which somebody must act, and remedy says what to do.
 func certificateAlert(expires, due time.Time, remedy i18n.Text) []adminview.Alert {
 	return []adminview.Alert{{
 		What: "certificate", Left: time.Until(due), Remedy: remedy,
@@ -36,13 +38,16 @@ func certificateAlert(expires, due time.Time, remedy i18n.Text) []adminview.Aler
 	}}
 }
 
-// certificateFiles serves the certificate in a pair of PEM files, which may be replaced while the server runs.
+// certificateFiles provides the server's TLS certificate from two PEM files, which hold the certificate and its key.
+// The operator may replace the files while the server runs.
 type certificateFiles struct {
 	certificate, key string
 	current          atomic.Pointer[tls.Certificate]
 }
 
-// load reads the files. After an error, as when only one of them has been replaced yet, the previous certificate stays.
+// load reads the certificate and key files, and uses them for new connections. It refuses to replace a valid
+// certificate with one that has expired or is not valid yet. After any error the previous certificate stays in use, so
+// it is safe to call load when only one of the files has been replaced so far.
 func (f *certificateFiles) load() error {
 	pair, err := tls.LoadX509KeyPair(f.certificate, f.key)
 	if err != nil {
@@ -64,13 +69,17 @@ func (f *certificateFiles) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	return f.current.Load(), nil
 }
 
-// tlsConfig returns the configuration of a listener that asks get for its certificate at each handshake.
+// tlsConfig returns a TLS configuration for HTTP/2 and HTTP/1.1. It calls the given function at each handshake, so the
+// certificate can change without a restart.
 func tlsConfig(get func(*tls.ClientHelloInfo) (*tls.Certificate, error)) *tls.Config {
 	return &tls.Config{GetCertificate: get, NextProtos: []string{"h2", "http/1.1"}}
 }
 
-// alerts reloads the files, and returns the alert about the certificate that is served afterwards. Any certificate of
-// its chain may be the first to expire.
+// alerts reloads the certificate files, and returns an alert about the expiry of the certificate in use. If another
+// certificate in its chain expires sooner, the alert uses that date. If the reload fails, the error is returned
+// together with the alert for the previous certificate.
+//
+// The server calls this method periodically, which is how it picks up renewed files.
 func (f *certificateFiles) alerts(context.Context) ([]adminview.Alert, error) {
 	loadErr := f.load()
 	pair := f.current.Load()
@@ -90,8 +99,10 @@ func (f *certificateFiles) alerts(context.Context) ([]adminview.Alert, error) {
 	return certificateAlert(firstToExpire.NotAfter, replaceBy(firstToExpire), remedy), loadErr
 }
 
-// acmeAlerts returns the source of the alert about a host's certificate from an ACME authority. There is none before
-// the first visit.
+// acmeAlerts returns a health check for a certificate that is renewed automatically through ACME, as with Let's
+// Encrypt. The check reads the host's certificate from the cache. It returns an alert that calls for action only if
+// renewal has not happened in time. There is no alert until the first HTTPS request has caused a certificate to be
+// issued.
 func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]adminview.Alert, error) {
 	return func(ctx context.Context) ([]adminview.Alert, error) {
 		stored, err := cache.Get(ctx, host)
@@ -111,10 +122,11 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]admi
 	}
 }
 
-// alerts returns the alert about the root. It is due a month before a restart would replace the root, because every
-// desk must then install the new one.
+// alerts returns an alert about the expiry of the authority's root certificate. Shortly before the expiry, a restart of
+// the server creates a new root, which must then be installed on every officer's computer. The alert calls for action
+// one month before a restart would do so, so that the operator can plan the change.
 func (a *authority) alerts(context.Context) ([]adminview.Alert, error) {
-	replaceableFrom := a.root.NotAfter.Add(-leafLifetime) // see openAuthority
+	replaceableFrom := a.root.NotAfter.Add(-leafLifetime) // from this time on, openAuthority creates a new root
 	remedy := i18n.T("On a quiet day, ask the operator to delete the folder of --certificates and restart the server. Each computer that uses motcua must then install the new certificate from /trust.")
 	return certificateAlert(a.root.NotAfter, replaceableFrom.AddDate(0, -1, 0), remedy), nil
 }

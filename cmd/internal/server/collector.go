@@ -8,12 +8,14 @@ import (
 	"time"
 )
 
-// minHeapGrowth is how many bytes the heap may grow between two garbage collections, however small
-// it is. A server keeps little and allocates much, so by default it collects many times a second.
+// minHeapGrowth is the number of bytes by which [PaceCollector] tries to let a small heap grow between garbage
+// collections. The server has a small live heap but allocates a lot, so with Go's default setting it would collect many
+// times a second.
 const minHeapGrowth = 48 << 20
 
-// PaceCollector adjusts the garbage collector of the process to a server, or to an audit, until ctx ends. It does
-// nothing if GOGC is set.
+// PaceCollector makes garbage collection less frequent while the heap is small, which saves CPU time in a server or an
+// audit. It adjusts the process's GOGC setting every second until ctx is cancelled, so run it in its own goroutine. It
+// returns immediately if the environment variable GOGC is set.
 func PaceCollector(ctx context.Context) {
 	if os.Getenv("GOGC") != "" {
 		return
@@ -23,7 +25,7 @@ func PaceCollector(ctx context.Context) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for {
-		// The first adjustment does not wait for a tick, because the audit of a small city is over by then.
+		// Adjust once before the first tick, because a small audit finishes in less than a second.
 		metrics.Read(live)
 		debug.SetGCPercent(gcPercent(live[0].Value.Uint64()))
 
@@ -35,7 +37,9 @@ func PaceCollector(ctx context.Context) {
 	}
 }
 
-// gcPercent returns the GOGC for a live heap of so many bytes: from Go's default of 100 up to 400.
+// gcPercent returns the GOGC value that lets a heap with the given number of live bytes grow by minHeapGrowth before
+// the next collection. The result is kept between 100 (Go's default) and 400. For example, a live heap of half of
+// minHeapGrowth gives 200.
 func gcPercent(live uint64) int {
 	return int(min(max(100*minHeapGrowth/max(live, 1), 100), 400))
 }

@@ -9,27 +9,36 @@ import (
 	"time"
 )
 
-// Each public listener accepts maxConnections at a time, which bounds the memory that callers can occupy. One
-// connection of HTTP/2 carries up to maxStreams requests, and keeps a buffer for its largest frame.
+// These limits bound the memory that clients can occupy. Each public listener accepts at most maxConnections at a time.
+// An HTTP/2 connection carries at most maxStreams concurrent requests. It keeps a buffer as large as its largest frame,
+// which maxFrameBytes limits.
 const (
 	maxConnections = 4096
 	maxStreams     = 16
 	maxFrameBytes  = 16 << 10
 )
 
-// A caller can keep a connection waiting in four ways, and each has a [waitingRoom] of its own, so that a flood of one
-// kind displaces nobody of another. Together they leave an eighth of a listener to requests that are being served.
+// A slow or malicious client can stall a connection in four ways: by sending nothing, by not finishing its header, by
+// not finishing its body, or by not reading the response. These constants limit the connections that are stalled in
+// each way.
+//
+// Each way has its own [waitingRoom], so that a flood of one kind cannot evict connections of another kind. The limits
+// add up to seven eighths of maxConnections, which leaves an eighth for requests that are being served.
 const (
-	maxSilent          = maxConnections / 8 // not known yet to be TLS or plain
+	maxSilent          = maxConnections / 8 // waiting for the first byte, which tells TLS from plain HTTP
 	maxWithoutHeader   = maxConnections * 3 / 8
 	maxUnfinishedBody  = maxConnections / 4
 	maxUnreadResponses = maxConnections / 8
 )
 
-// takeTurnsWhenCrowded turns a server's keep-alives off, from when its open connections exceed three quarters of limit
-// until they are down to half. Otherwise callers could keep every connection for good, with a request now and then.
-// A new connection waits in the room withoutHeader until its state first changes, as it does in HTTP/1 when a header
-// has arrived. Every state is also reported to [meterState].
+// takeTurnsWhenCrowded stops clients from occupying all of a server's connections indefinitely by sending an occasional
+// request. It disables keep-alives when the number of open connections exceeds three quarters of the limit. It enables
+// them again when the number has fallen to half of the limit.
+//
+// It does this by setting s.ConnState, and that hook also guards against slow request headers. Each new connection
+// stays in the given [waitingRoom] until its state first changes, which in HTTP/1 means that a header has arrived. A
+// full room closes its slowest connection. The hook also reports every change of state to [meterState], which limits
+// the memory of incomplete headers.
 func takeTurnsWhenCrowded(s *http.Server, limit int, withoutHeader *waitingRoom) {
 	var (
 		mu        sync.Mutex
@@ -45,7 +54,7 @@ func takeTurnsWhenCrowded(s *http.Server, limit int, withoutHeader *waitingRoom)
 			withoutHeader.leave(conn)
 		}
 
-		// These are the states between a connection's beginning and its end, which do not change the count.
+		// These two states neither open nor close a connection, so the count is unchanged.
 		if state == http.StateActive || state == http.StateIdle {
 			return
 		}
@@ -58,7 +67,7 @@ func takeTurnsWhenCrowded(s *http.Server, limit int, withoutHeader *waitingRoom)
 			open--
 		}
 
-		// The gap between the two thresholds keeps the server from switching at every connection.
+		// Use two different thresholds, so that the server does not switch back and forth with every connection.
 		switch {
 		case !isCrowded && open > limit*3/4:
 			isCrowded = true
@@ -70,33 +79,37 @@ func takeTurnsWhenCrowded(s *http.Server, limit int, withoutHeader *waitingRoom)
 	}
 }
 
-// waitingRoom holds the connections that wait for their callers. When it is full, a new one displaces the one that is
-// furthest behind. Otherwise callers who are slow, or do nothing at all, could fill a listener. It is safe for
-// concurrent use.
+// waitingRoom limits how many connections may be waiting for a slow client, so that slow or idle clients cannot use up
+// all of a listener's connections. When the room is full, adding a connection closes the connection that has waited
+// longest. A client that is making progress can earn credit against its waiting time; see [waitingRoom.grant].
+//
+// Each entry is identified by a ticket, which is any comparable value. A waitingRoom is safe for concurrent use.
 type waitingRoom struct {
 	capacity int
 
 	mu     sync.Mutex
-	queue  list.List             // of *waiter, in the order of arrival
-	places map[any]*list.Element // by ticket
+	queue  list.List             // holds *waiter values, in order of arrival
+	places map[any]*list.Element // the element of queue for each ticket
 }
 
-// waiter is a connection in a [waitingRoom].
+// waiter is an entry in a [waitingRoom]: a connection on which the server is waiting for the client. The ticket is the
+// key that identifies the entry.
 type waiter struct {
 	ticket any
 	conn   net.Conn
-	since  time.Time // when it entered, plus the time that it has been granted
+	since  time.Time // when the wait began, moved later by any credit from grant
 }
 
 func newWaitingRoom(capacity int) *waitingRoom {
 	return &waitingRoom{capacity: capacity, places: map[any]*list.Element{}}
 }
 
-// enter adds a connection, which is its own ticket.
+// enter is like [waitingRoom.enterWith], but uses the connection itself as the ticket.
 func (room *waitingRoom) enter(conn net.Conn) { room.enterWith(conn, conn) }
 
-// enterWith adds a connection under a ticket that is not in the room. If the room is full, it first closes the
-// connection that is furthest behind.
+// enterWith records that the server has begun to wait for the client on conn. If the room is full, it first closes the
+// connection that has waited longest. The ticket is the key for later calls to leave and grant, and must not be in the
+// room already.
 func (room *waitingRoom) enterWith(ticket any, conn net.Conn) {
 	room.mu.Lock()
 	defer room.mu.Unlock()
@@ -107,7 +120,8 @@ func (room *waitingRoom) enterWith(ticket any, conn net.Conn) {
 	room.places[ticket] = room.queue.PushBack(&waiter{ticket: ticket, conn: conn, since: time.Now()})
 }
 
-// displace closes the connection that is furthest behind. The caller holds the mutex, and the room is not empty.
+// displace makes space in the room by closing and removing the connection that has waited longest, after any credit
+// from [waitingRoom.grant]. The caller must hold room.mu, and the room must not be empty.
 func (room *waitingRoom) displace() {
 	slowest := room.queue.Front().Value.(*waiter)
 	for place := room.queue.Front(); place != nil; place = place.Next() {
@@ -119,17 +133,22 @@ func (room *waitingRoom) displace() {
 	delete(room.places, slowest.ticket)
 
 	conn := slowest.conn
-	if encrypted, ok := conn.(*tls.Conn); ok { // its Close writes to the caller, and could wait for them
+	if encrypted, ok := conn.(*tls.Conn); ok { // bypass TLS, whose Close writes to the client and could block
 		conn = encrypted.NetConn()
 	}
-	_ = conn.Close() // the caller may have closed it first
+	_ = conn.Close() // the connection may be closed already
 }
 
-// maxLead is how far a waiter may be ahead of one who enters now. It bridges a pause in an upload. Without it, callers
-// who had sent much at once could stall in a full room for minutes, and each newcomer would be the next to go.
+// maxLead limits the credit that a connection in a [waitingRoom] can save up by sending data. The credit protects an
+// upload from eviction during a short pause. Without a limit, clients could send a lot at once and then stall for
+// minutes, while every new connection would be the next to be evicted.
 const maxLead = 5 * time.Second
 
-// grant lets a ticket count as if it had entered some time later, up to maxLead from now, if it is in the room.
+// grant rewards a client that is making progress. A full room closes the connection that has waited longest, so grant
+// subtracts the given credit from this client's waiting time. The client can save up at most maxLead of credit for
+// later.
+//
+// The ticket identifies the client's entry in the room. If there is no such entry, grant does nothing.
 func (room *waitingRoom) grant(ticket any, earned time.Duration) {
 	room.mu.Lock()
 	defer room.mu.Unlock()
@@ -141,7 +160,8 @@ func (room *waitingRoom) grant(ticket any, earned time.Duration) {
 	}
 }
 
-// leave takes a ticket out, if it is in the room.
+// leave records that the wait identified by ticket is over, so that the room will not close its connection. It does
+// nothing if the ticket is not in the room.
 func (room *waitingRoom) leave(ticket any) {
 	room.mu.Lock()
 	defer room.mu.Unlock()

@@ -10,15 +10,20 @@ import (
 	"golang.org/x/net/netutil"
 )
 
-// timePerBodyByte is what each byte of a body earns in its waiting room. An upload of more than 4 kB a second thus
-// stays ahead of every caller who has only just begun, even across a pause of up to maxLead.
+// timePerBodyByte is the credit that a connection earns in its [waitingRoom] for each byte of request body received. An
+// upload that is faster than 4 KiB a second therefore builds up credit, which protects it from eviction during a pause
+// of up to maxLead.
 const timePerBodyByte = time.Second / (4 << 10)
 
+// connKey is the context key for the net.Conn on which a request arrived.
 type connKey struct{}
 
-// displaceSlowBodies keeps a server's requests in a room while their bodies arrive, so that callers who send slowly
-// displace one another, and cannot fill the listener. It wraps the server's Handler, ConnContext and ConnState, so it
-// is called after those are set. Only ConnContext may be nil, as it is for a server without an [HTTPSListener].
+// displaceSlowBodies protects a server from clients that send request bodies very slowly in order to use up its
+// connections. Each request stays in the given [waitingRoom] while its body is arriving. When the room is full, it
+// closes the slowest connection.
+//
+// displaceSlowBodies wraps s.Handler, s.ConnState and s.ConnContext, so call it after setting those fields. Only
+// s.ConnContext may be nil.
 func displaceSlowBodies(s *http.Server, room *waitingRoom) {
 	connContext := s.ConnContext
 	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
@@ -36,13 +41,14 @@ func displaceSlowBodies(s *http.Server, room *waitingRoom) {
 
 	next := s.Handler
 	s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.ContentLength == 0 { // there is no body to wait for; one of unknown length has -1
+		if r.ContentLength == 0 { // there is no body to wait for; a body of unknown length has -1
 			next.ServeHTTP(w, r)
 			return
 		}
 
-		// In HTTP/1, net/http waits for the rest of a body after the handler has returned, so the wait lasts until
-		// the connection changes its state. In HTTP/2 it does not, and a connection has several requests at once.
+		// In HTTP/1, net/http still waits for the rest of the body after the handler returns, so the connection stays
+		// in the room until its state changes. In HTTP/2 the wait ends with the handler. An HTTP/2 connection also
+		// carries several requests at once, so each request needs its own ticket.
 		conn := r.Context().Value(connKey{}).(net.Conn)
 		body := &awaitedBody{ReadCloser: r.Body, room: room, ticket: conn, unread: r.ContentLength}
 		if r.ProtoMajor > 1 {
@@ -51,25 +57,29 @@ func displaceSlowBodies(s *http.Server, room *waitingRoom) {
 		}
 		room.enterWith(body.ticket, conn)
 
-		watched := *r // net/http looks at the body of the original to decide whether to keep the connection
+		// copy the request, because net/http inspects the original body to decide whether to keep the connection
+		watched := *r
 		watched.Body = body
 		next.ServeHTTP(w, &watched)
 	})
 }
 
-// awaitedBody is the body of a request that has a ticket in a room. It earns time as it is read, and leaves at its end.
+// awaitedBody wraps a request body, and reports its progress to the [waitingRoom] that evicts slow clients. Each byte
+// that is read earns the request credit against eviction. When the whole body has been read, the request's ticket is
+// removed from the room.
 type awaitedBody struct {
 	io.ReadCloser
 	room   *waitingRoom
 	ticket any
-	unread int64 // in bytes; negative if the length is unknown
+	unread int64 // the bytes still expected; negative if the length is unknown
 }
 
 func (b *awaitedBody) Read(p []byte) (int, error) {
 	n, err := b.ReadCloser.Read(p)
 	b.unread -= int64(n)
 
-	// HTTP/2 reports the end only at the read after the last byte, which a handler need not make.
+	// Check the length too. HTTP/2 returns io.EOF only from the read after the last byte, and a handler may never make
+	// that read.
 	if err == io.EOF || b.unread == 0 {
 		b.room.leave(b.ticket)
 	} else {
@@ -78,13 +88,17 @@ func (b *awaitedBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// limitCallers returns a public listener, with its limits on connections, unread responses and unfinished headers.
+// limitCallers wraps a public listener to protect the server from too many or too slow clients. It limits the number of
+// open connections, the number of clients that are not reading their responses, and the memory used by incomplete
+// request headers.
 func limitCallers(listener net.Listener) net.Listener {
 	limited := netutil.LimitListener(listener, maxConnections)
 	return meterHeaders(&writingListener{Listener: limited, room: newWaitingRoom(maxUnreadResponses)})
 }
 
-// writingListener keeps each of its connections in a room during a write, which lasts only if the caller does not read.
+// writingListener protects the server from clients that do not read their responses, which makes writes block. Each of
+// its connections is in a [waitingRoom] for the duration of every write. If too many writes are blocked, the room
+// closes the connection that has been blocked longest.
 type writingListener struct {
 	net.Listener
 	room *waitingRoom
@@ -98,7 +112,8 @@ func (l *writingListener) Accept() (net.Conn, error) {
 	return &writingConn{Conn: conn, room: l.room}, nil
 }
 
-// writingConn is a connection of a [writingListener]. Its server makes one write at a time.
+// writingConn is a connection that stays in a [waitingRoom] during each Write; see [writingListener]. It relies on the
+// HTTP server making only one Write at a time.
 type writingConn struct {
 	net.Conn
 	room *waitingRoom

@@ -9,17 +9,18 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// DemoClock is the pace of the sample city. Working time passes [webui.DemoSpeed] times as fast as
-// real time, and all other time at once. It is safe for concurrent use.
+// DemoClock controls the speed of the demo's simulated city, and lets visitors pause it. Office hours pass
+// [webui.DemoSpeed] times faster than real time, and all other time is skipped. A DemoClock is safe for concurrent use.
 type DemoClock struct {
 	mu      sync.Mutex
-	resumed chan struct{} // nil unless the clock is paused
+	resumed chan struct{} // closed when the pause ends; nil unless the clock is paused
 }
 
-// IsPaused reports whether the city stands still.
+// IsPaused reports whether the simulation is paused.
 func (c *DemoClock) IsPaused() bool { return c.pause() != nil }
 
-// SetPaused stops the city before its next event in working time, or lets it go on.
+// SetPaused pauses or resumes the simulation. A pause is not immediate: the simulation runs on until it reaches two
+// events with working time between them, and stops there.
 func (c *DemoClock) SetPaused(paused bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -32,16 +33,19 @@ func (c *DemoClock) SetPaused(paused bool) {
 	}
 }
 
+// pause returns a channel that is closed when the simulation resumes, or nil if the simulation is not paused.
 func (c *DemoClock) pause() <-chan struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.resumed
 }
 
-// wait lets the working time from one event to the next pass, and then waits for as long as the clock is paused. So
-// that visitors find the offices open meanwhile, it first has advance move the city's clock on to the next opening, if
-// last is outside working hours. If there is no working time between the events, it returns at once, even during a
-// pause.
+// wait slows the simulation down between two events, given their simulated times. It sleeps for the working time
+// between the events, divided by [webui.DemoSpeed]. It then blocks for as long as the clock is paused. If there is no
+// working time between the events, wait returns immediately, even during a pause.
+//
+// If the earlier event is outside office hours, wait first calls the advance function to move the simulated clock to
+// the next opening time. Visitors therefore find the offices open during the sleep.
 func (c *DemoClock) wait(
 	ctx context.Context, cal *calendar.Calendar, last, next time.Time, advance func(context.Context, time.Time) error,
 ) error {

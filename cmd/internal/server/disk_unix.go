@@ -4,7 +4,8 @@ package server
 
 import "golang.org/x/sys/unix"
 
-// diskSpace returns the bytes that this user may still write to the disk of a folder, and the size of that disk.
+// diskSpace returns the free space and the total size, in bytes, of the disk that holds folder. The free space counts
+// only what the current user may use.
 func diskSpace(folder string) (free, size uint64, err error) {
 	var s unix.Statfs_t
 	err = unix.Statfs(folder, &s)

@@ -2,7 +2,8 @@ package server
 
 import "golang.org/x/sys/windows"
 
-// diskSpace returns the bytes that this user may still write to the disk of a folder, and the size of that disk.
+// diskSpace returns the free space and the total size, in bytes, of the disk that holds folder. The free space counts
+// only what the current user may use.
 func diskSpace(folder string) (free, size uint64, err error) {
 	name, err := windows.UTF16PtrFromString(folder)
 	if err != nil {

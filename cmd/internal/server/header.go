@@ -9,16 +9,19 @@ import (
 	"time"
 )
 
-// net/http parses a header as it arrives, and one of many short fields then takes thirty times its bytes. So the size
-// of one header is not enough to bound the memory of thousands of connections.
+// Limits on the memory that request headers can use. net/http parses a header as it arrives, and a header with many
+// short fields then takes thirty times its size in memory. With thousands of connections, limiting the size of each
+// header is therefore not enough.
 const (
 	maxHeaderBytes  = 16 << 10
 	maxHeaderFields = 100
-	// maxUnfinishedBytes is for all the headers that are still arriving at one listener.
+	// maxUnfinishedBytes limits the total size of all the headers that are still arriving at one listener.
 	maxUnfinishedBytes = 4 << 20
 )
 
-// limitHeaderFields refuses a request with more than maxHeaderFields, so that a slow body cannot keep them in memory.
+// limitHeaderFields returns a handler that rejects a request with more than maxHeaderFields header fields, with status
+// 431. Many fields take a lot of memory, and a client could otherwise keep that memory in use by sending its body
+// slowly.
 func limitHeaderFields(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fields := 0
@@ -30,26 +33,31 @@ func limitHeaderFields(next http.Handler) http.Handler {
 			return
 		}
 
-		// net/http would otherwise wait for the body. Not every connection supports deadlines.
+		// Expire the read deadline, because net/http would otherwise wait for the body. Ignore the error, because not
+		// every connection supports deadlines.
 		_ = http.NewResponseController(w).SetReadDeadline(time.Now())
 		w.Header().Set("Connection", "close")
 		w.WriteHeader(http.StatusRequestHeaderFieldsTooLarge)
 	})
 }
 
-// meteredListener limits the bytes that its connections have received towards requests that have not begun. When they
-// exceed the budget, it closes the connections that have been at it for longest. It belongs beneath TLS, and its server
-// must report the states of connections to [meterState].
+// meteredListener limits the total memory that incomplete request headers can use. It counts the bytes that each
+// connection receives while no request is being served on that connection. When the total exceeds budget, it closes the
+// connections that began sending earliest.
+//
+// Any TLS listener must wrap the meteredListener, not the other way round. The HTTP server must report each
+// connection's state to [meterState].
 type meteredListener struct {
 	net.Listener
 	budget int
 
 	mu      sync.Mutex
 	used    int
-	debtors list.List // of the *meteredConn that have a charge, the oldest first
+	debtors list.List // the *meteredConn values that have bytes counted in used, oldest first
 }
 
-// meterHeaders returns a listener with the budget maxUnfinishedBytes.
+// meterHeaders wraps a listener so that the incomplete request headers of all its connections cannot exceed
+// maxUnfinishedBytes in total.
 func meterHeaders(listener net.Listener) net.Listener {
 	return &meteredListener{Listener: listener, budget: maxUnfinishedBytes}
 }
@@ -62,17 +70,23 @@ func (l *meteredListener) Accept() (net.Conn, error) {
 	return &meteredConn{Conn: conn, listener: l}, nil
 }
 
-// meteredConn is a connection of a [meteredListener], whose mutex guards the fields after listener.
+// meteredConn is a connection accepted by a [meteredListener], which limits the total memory of request headers that
+// are still arriving. The connection counts its own share of that memory. The fields state, charged and place are
+// guarded by listener.mu.
 type meteredConn struct {
 	net.Conn
 	listener *meteredListener
 
 	state   http.ConnState
-	charged int           // bytes
-	place   *list.Element // among the debtors, or nil
+	charged int           // the bytes that this connection has added to listener.used
+	place   *list.Element // the connection's element in listener.debtors, or nil
 }
 
-// meterState tells a connection of a [meteredListener] its new state, which cancels its charge. It ignores any other.
+// meterState records a connection's new HTTP state, for the [meteredListener] that limits the memory of incomplete
+// headers. After a change of state the connection is no longer waiting for the same header, so its bytes are returned
+// to the listener's budget.
+//
+// meterState looks through TLS and other wrappers. It ignores a connection that does not come from a meteredListener.
 func meterState(conn net.Conn, state http.ConnState) {
 	switch conn := conn.(type) {
 	case *tls.Conn:
@@ -88,8 +102,11 @@ func meterState(conn net.Conn, state http.ConnState) {
 	}
 }
 
-// Read charges what arrives outside a request. HTTP/2 can send a header during another request, which is then free. But
-// it counts 32 bytes more for each field, so maxHeaderBytes does bound its memory.
+// Read reads from the connection. If no request is being served, the bytes belong to an incomplete header, so Read
+// counts them towards the listener's memory limit for such headers.
+//
+// An HTTP/2 header that arrives during another request is not counted. That is safe because HTTP/2 includes an overhead
+// for each field when it enforces maxHeaderBytes, so such a header cannot take much memory.
 func (c *meteredConn) Read(b []byte) (int, error) {
 	n, err := c.Conn.Read(b)
 	if n > 0 {
@@ -99,8 +116,11 @@ func (c *meteredConn) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// SetReadDeadline charges a whole header when an idle connection begins one, which shows only in that net/http shortens
-// its deadline. The bytes may have arrived with the previous request, and have waited in a buffer since.
+// SetReadDeadline sets the read deadline, and also helps to limit the memory of incomplete request headers.
+//
+// A client can send the start of a header together with its previous request. Those bytes wait in a buffer, so Read
+// never counts them. When net/http starts to parse them, the only sign is that it shortens the idle connection's
+// deadline to headerTimeout. SetReadDeadline then counts the largest possible header towards the listener's limit.
 func (c *meteredConn) SetReadDeadline(deadline time.Time) error {
 	if isForHeader := !deadline.IsZero() && time.Until(deadline) <= headerTimeout; isForHeader {
 		c.chargeIn(http.StateIdle, maxHeaderBytes)
@@ -108,21 +128,25 @@ func (c *meteredConn) SetReadDeadline(deadline time.Time) error {
 	return c.Conn.SetReadDeadline(deadline)
 }
 
-// Close also cancels the charge, because a connection may end before a server has seen it.
+// Close closes the connection, and subtracts its bytes from the listener's total for incomplete request headers. The
+// HTTP server's ConnState hook normally does that, but a connection may be closed before the server has seen it.
 func (c *meteredConn) Close() error {
 	meterState(c, http.StateClosed)
 	return c.Conn.Close()
 }
 
-// chargeIn charges some bytes to the connection, if it is in the given state. While the listener is over its budget, it
-// closes the connection with the oldest charge, which may be this one.
+// chargeIn adds the given number of bytes to the listener's total for incomplete request headers. It adds nothing
+// unless the connection is in the given state, so callers name a state in which incoming bytes belong to a header.
+//
+// If the total then exceeds the listener's budget, chargeIn closes connections until it fits. It starts with the
+// connection whose header began earliest, which may be c itself.
 func (c *meteredConn) chargeIn(state http.ConnState, bytes int) {
 	l := c.listener
 	var displaced []*meteredConn
 
 	l.mu.Lock()
 	if c.state == state {
-		if c.place == nil { // a further charge keeps the place, so that sending a byte now and then gains nothing
+		if c.place == nil { // keep an existing position, so that a client gains nothing by sending an occasional byte
 			c.place = l.debtors.PushBack(c)
 		}
 		c.charged += bytes
@@ -135,13 +159,14 @@ func (c *meteredConn) chargeIn(state http.ConnState, bytes int) {
 	}
 	l.mu.Unlock()
 
-	// Close takes the mutex, so the connections are closed after it is released.
+	// Close the connections only after unlocking, because Close locks l.mu too.
 	for _, conn := range displaced {
-		_ = conn.Close() // its server may have closed it first
+		_ = conn.Close() // the HTTP server may have closed it already
 	}
 }
 
-// cancelCharge gives the connection's bytes back to the budget. The caller holds the listener's mutex.
+// cancelCharge subtracts this connection's bytes from the listener's total for incomplete request headers. The caller
+// must hold c.listener.mu.
 func (c *meteredConn) cancelCharge() {
 	if c.place == nil {
 		return

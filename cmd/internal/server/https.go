@@ -21,32 +21,34 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Words that [Settings] accept in place of addresses.
+// Keywords that some fields of [Settings] accept in place of an address.
 const (
-	Off         = "off"         // for HTTPS
-	letsEncrypt = "letsencrypt" // for ACME
+	Off         = "off"         // as Settings.HTTPS: do not open the extra HTTPS listener
+	letsEncrypt = "letsencrypt" // as Settings.ACME: get certificates from Let's Encrypt
 )
 
-// checkHTTPS returns the faults of HTTPS and ACME, and those of the settings that must suit them.
+// checkHTTPS validates the --https and --acme settings, including their conflicts with other settings. It returns one
+// message for each problem.
 func (s *Settings) checkHTTPS() (diags []i18n.Text) {
-	// Neither is asked for. `motcua serve` may still add HTTPS by default, but only if the other settings suit it.
+	// Neither flag is in use, so there is nothing to check.
 	if s.ACME == "" && (s.HTTPS == "" || s.HTTPS == Off) {
 		return nil
 	}
 	diag := func(msg i18n.Msg, args ...any) { diags = append(diags, i18n.T(msg, args...)) }
 
-	// With ACME, HTTPS may be empty, and `motcua serve` then uses port 443. Off is no host and port, so it is refused.
+	// An empty address is valid with --acme, and means port 443. The value "off" contradicts --acme, and fails this
+	// test.
 	if s.HTTPS != "" && !isHostPort(s.HTTPS) {
 		diag("--https must be an address like :8443, or off; off cannot be used with --acme")
 	}
-	// A demo lets anyone sign in, so it must not serve other machines. --certificate is the other way to serve HTTPS,
-	// on --listen.
+	// A demo lets anyone sign in, so it must not serve other machines. --certificate is an alternative way to serve
+	// HTTPS, on the address of --listen.
 	if s.Demo || s.Certificate != "" {
 		diag("--https and --acme cannot be used with --demo or --certificate")
 	}
 	public, hasPublicURL := httpapi.ParsePublicURL(s.PublicURL)
-	// The public URL is then that of this listener, which serves TLS and has the pages at its root. Without ACME it may
-	// be empty, and ListenHTTPS fills it in. checkAddresses reports one that is malformed.
+	// The public URL must lead to the HTTPS listener, which serves the pages at its root. Without ACME the URL may be
+	// empty, because ListenHTTPS fills it in. checkAddresses reports a malformed URL.
 	if hasPublicURL && (public.Scheme != "https" || public.Path != "") {
 		diag("with --https or --acme, --public-url must begin with https:// and have no path")
 	}
@@ -57,7 +59,7 @@ func (s *Settings) checkHTTPS() (diags []i18n.Text) {
 	if s.ACME != letsEncrypt && parseWebURL(s.ACME) == nil {
 		diag("--acme must be letsencrypt, or the ACME directory URL of a certificate authority")
 	}
-	// autocert gets certificates for DNS names, and refuses a name without a dot.
+	// autocert gets certificates only for DNS names, and rejects a name without a dot.
 	hasDomainName := hasPublicURL && net.ParseIP(public.Hostname()) == nil && strings.Contains(public.Hostname(), ".")
 	if !hasDomainName {
 		diag("--acme needs a domain name in --public-url, like https://motcua.ward.example")
@@ -65,24 +67,25 @@ func (s *Settings) checkHTTPS() (diags []i18n.Text) {
 	return diags
 }
 
-// OwnAddress returns the IPv4 address by which other machines probably reach this one: that of its default route, or
-// else its first private one. It is the zero Addr if the machine has neither.
+// OwnAddress returns the IPv4 address at which other machines can probably reach this machine. It prefers the local
+// address of the default route, and falls back to the first private address of any interface. It returns the zero Addr
+// if there is neither.
 func OwnAddress() netip.Addr {
-	// Dialling UDP chooses a route, but sends nothing.
+	// Dialling UDP makes the system choose a route, but sends nothing.
 	outside := &net.UDPAddr{IP: net.IPv4(198, 51, 100, 1), Port: 9}
 	if conn, err := net.DialUDP("udp4", nil, outside); err == nil {
 		defer conn.Close()
 		return conn.LocalAddr().(*net.UDPAddr).AddrPort().Addr().Unmap()
 	}
 
-	// A network without a gateway has no default route.
-	addresses, _ := net.InterfaceAddrs() // none if it fails
+	// There is no default route, as on a network without a gateway, so search the interfaces.
+	addresses, _ := net.InterfaceAddrs() // empty on failure
 	for _, address := range addresses {
 		network, err := netip.ParsePrefix(address.String())
-		if err != nil { // a precaution, because the addresses of interfaces are printed as prefixes
+		if err != nil { // not expected: an interface's address is printed as a prefix
 			continue
 		}
-		// This passes over loopback and link-local addresses, which are not those of the office's network.
+		// IsPrivate excludes loopback and link-local addresses, which do not belong to the office's network.
 		if ip := network.Addr(); ip.Is4() && ip.IsPrivate() {
 			return ip
 		}
@@ -90,20 +93,22 @@ func OwnAddress() netip.Addr {
 	return netip.Addr{}
 }
 
-// HTTPSListener accepts TLS connections for a [Server]. It also accepts plain HTTP on the same port, for people
-// who have yet to trust the certificate or who left out the scheme.
+// HTTPSListener accepts TLS connections for a [Server]. It also accepts plain HTTP on the same port, so that users who
+// leave out "https://" can be redirected, and so that new users can download the server's root certificate. Create it
+// with [Settings.ListenHTTPS].
 type HTTPSListener struct {
 	net.Listener
 	site     string
-	root     []byte // nil if the certificate comes from an authority
+	root     []byte // the server's own root certificate, in DER; nil if an ACME authority issues certificates
 	config   *tls.Config
-	alerts   func(context.Context) ([]adminview.Alert, error) // about the certificate
+	alerts   func(context.Context) ([]adminview.Alert, error) // reports problems with the certificate
 	accepted chan net.Conn
 	closed   context.Context
 }
 
-// ListenHTTPS listens on s.HTTPS, for the server that is made of s afterwards. It sets an empty PublicURL to the URL at
-// which other machines probably reach the listener. The settings must have no faults.
+// ListenHTTPS opens an HTTPS listener on the address s.HTTPS. It records the listener in s, so call it before passing s
+// to [New]. If s.PublicURL is empty, ListenHTTPS sets it to the URL at which other machines can probably reach the
+// listener. The settings must have passed [Settings.Check].
 func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (*HTTPSListener, error) {
 	tcp, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.HTTPS)
 	if err != nil {
@@ -139,7 +144,8 @@ func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (*HTTPSLis
 	return listener, nil
 }
 
-// siteOf returns the URL of a listener for other machines.
+// siteOf returns the URL at which other machines can reach an HTTPS listener, such as "https://192.168.1.5:8443". If
+// the listener is bound to all interfaces, the URL uses [OwnAddress].
 func siteOf(at netip.AddrPort) (string, error) {
 	address := at.Addr().Unmap()
 	if address.IsUnspecified() {
@@ -151,8 +157,8 @@ func siteOf(at netip.AddrPort) (string, error) {
 	return "https://" + strings.TrimSuffix(netip.AddrPortFrom(address, at.Port()).String(), ":443"), nil
 }
 
-// configure chooses where the certificate comes from: an ACME authority if the settings name one, or else an authority
-// of the server's own, whose root the desks must install.
+// configure sets up the listener's source of TLS certificates. If the settings name an ACME certificate authority, that
+// authority issues them. Otherwise the server acts as its own authority, and users must install its root certificate.
 func (l *HTTPSListener) configure(settings *Settings, log *slog.Logger) error {
 	site, err := url.Parse(l.site)
 	if err != nil {
@@ -176,7 +182,7 @@ func (l *HTTPSListener) configure(settings *Settings, log *slog.Logger) error {
 		HostPolicy: autocert.HostWhitelist(host),
 		Cache:      autocert.DirCache(settings.Certificates),
 	}
-	if settings.ACME != letsEncrypt { // which is autocert's default
+	if settings.ACME != letsEncrypt { // autocert uses Let's Encrypt by default
 		manager.Client = &acme.Client{DirectoryURL: settings.ACME}
 	}
 	l.config = manager.TLSConfig()
@@ -187,8 +193,8 @@ func (l *HTTPSListener) configure(settings *Settings, log *slog.Logger) error {
 // handshakeRecord is the first byte that a TLS client sends.
 const handshakeRecord = 0x16
 
-// sortConnections passes on each connection once its first byte has told whether it is TLS, until the listener is
-// closed.
+// sortConnections accepts TCP connections until the listener is closed. It starts a goroutine for each connection,
+// which detects whether the client speaks TLS or plain HTTP.
 func (l *HTTPSListener) sortConnections() {
 	silent := newWaitingRoom(maxSilent)
 
@@ -206,8 +212,12 @@ func (l *HTTPSListener) sortConnections() {
 	}
 }
 
-// sortConnection waits for the first byte of a connection that is in the room silent. It then hands the connection to
-// Accept, as TLS or as it is.
+// sortConnection peeks at the first byte of a new connection to detect whether the client speaks TLS. It then passes
+// the connection to Accept, wrapped in a TLS server if necessary. It closes a connection that sends nothing within
+// headerTimeout.
+//
+// The silent parameter tracks the connections that have sent nothing yet. The caller must have added the connection to
+// it, and sortConnection removes it.
 func (l *HTTPSListener) sortConnection(raw net.Conn, silent *waitingRoom) {
 	peeked := &peekedConn{raw, bufio.NewReaderSize(raw, 16)}
 	_ = raw.SetReadDeadline(time.Now().Add(headerTimeout)) // if it fails, so does the read
@@ -215,10 +225,10 @@ func (l *HTTPSListener) sortConnection(raw net.Conn, silent *waitingRoom) {
 	silent.leave(raw)
 
 	resetErr := raw.SetReadDeadline(time.Time{})
-	// Peek fails if the client hangs up or stays silent. The deadline is for this first byte alone, and the HTTP
-	// server sets its own.
+	// Peek fails if the client hangs up or times out. The deadline must be cleared because it applies only to the first
+	// byte; the HTTP server sets its own deadlines.
 	if peekErr != nil || resetErr != nil {
-		_ = raw.Close() // the connection is of no use, and nothing was written to it
+		_ = raw.Close() // nothing was written, so the error does not matter
 		return
 	}
 
@@ -229,7 +239,7 @@ func (l *HTTPSListener) sortConnection(raw net.Conn, silent *waitingRoom) {
 
 	select {
 	case l.accepted <- conn:
-	case <-l.closed.Done(): // the listener was closed in the meantime, so Accept may never be called again
+	case <-l.closed.Done(): // the listener has been closed, so Accept may never be called again
 		_ = peeked.Close()
 	}
 }
@@ -244,6 +254,7 @@ func (l *HTTPSListener) Accept() (net.Conn, error) {
 	}
 }
 
+// peekedConn is a connection that reads through a buffer, so that its first byte can be inspected without being lost.
 type peekedConn struct {
 	net.Conn
 	reader *bufio.Reader
@@ -251,10 +262,12 @@ type peekedConn struct {
 
 func (c *peekedConn) Read(b []byte) (int, error) { return c.reader.Read(b) }
 
+// plainKey is the context key for a bool that is true if a request reached the HTTPS listener as plain HTTP.
 type plainKey struct{}
 
-// guard makes a server answer plain HTTP on this listener with redirects, except for what a browser needs in order to
-// install the server's own root.
+// guard modifies the HTTP server so that a plain HTTP request on this listener is redirected to HTTPS. If the server is
+// its own certificate authority, the /trust page is still served over plain HTTP, because browsers must download the
+// root certificate from that page before they can use HTTPS.
 func (l *HTTPSListener) guard(s *http.Server) {
 	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
 		_, isPlain := conn.(*peekedConn)
@@ -269,10 +282,9 @@ func (l *HTTPSListener) guard(s *http.Server) {
 			return
 		}
 
-		// A browser needs the server's own root before it can use HTTPS, so it may get the page that offers the root,
-		// the root itself and the assets in plain HTTP, and the home page leads there. With ACME, every plain request
-		// is redirected to HTTPS. The exception is for GET alone, because a POST to those paths would reach the pages'
-		// fallback route, which is for signed-in users.
+		// Serve the trust page, the root certificate and the page's assets over plain HTTP, and redirect the home page
+		// to the trust page. With ACME there is no root to install, so every request is redirected to HTTPS. Allow only
+		// GET, because a POST to these paths would reach the web UI's fallback route, which is for signed-in users.
 		hasOwnRoot := l.root != nil
 		path := r.URL.Path
 		isForTrustPage := path == "/trust" || path == "/trust/motcua.crt" || strings.HasPrefix(path, "/assets/")

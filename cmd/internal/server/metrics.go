@@ -14,16 +14,17 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-// observe records the duration of a request by route and status.
+// observe adds the duration of an HTTP request to the Prometheus histogram for its route and status.
 func (s *Server) observe(route string, status int, took time.Duration) {
 	series := fmt.Sprintf(`motcua_http_request_duration_seconds{route=%q,status="%d"}`, route, status)
 	s.durations.GetOrCreatePrometheusHistogram(series).Update(took.Seconds())
 }
 
-// serveMetrics answers Prometheus. No metric has a district as a label, so the number of series does not grow with the
-// districts. The totals of districts and cases are left out if they cannot be read.
+// serveMetrics serves /metrics in the Prometheus text format. No metric is labelled by district, so the number of
+// series does not grow with the number of districts. The counts of districts and cases are omitted if they cannot be
+// read.
 func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
-	// The totals are read at the same time as the alerts, and both share one short wait.
+	// Read the totals concurrently with the alerts, under one shared short deadline.
 	brief, cancel := context.WithTimeout(r.Context(), surveyWait)
 	defer cancel()
 	awaitTotals := s.totals.start(s.readTotals, true)
@@ -49,7 +50,7 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 		out.counter("motcua_pool_wait_seconds_total", "The time spent waiting for a connection.", pool.WaitDuration.Seconds())
 	}
 
-	// The totals are nil if their last reading has failed, or if the first has not finished yet.
+	// totals is nil if the latest read failed, or if the first read has not finished yet.
 	if totals := awaitTotals(brief); totals != nil {
 		out.gauge("motcua_districts", "The districts that responded.", float64(totals.Districts))
 		out.gauge("motcua_cases_open", "The open applications in the districts that responded.", float64(totals.Open))
@@ -61,7 +62,9 @@ func (s *Server) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	metrics.WriteProcessMetrics(w)
 }
 
-// writeAlerts writes the time that is left for the most urgent alert of each kind. alerts are sorted by that time.
+// writeAlerts writes the gauge motcua_seconds_left, which tells operators how soon they must act on a problem such as
+// an expiring certificate. Each kind of alert gets one series, with the value of its most urgent alert. The alerts must
+// be sorted with the most urgent first.
 func writeAlerts(e exposition, alerts []adminview.Alert) {
 	e.family("motcua_seconds_left", "gauge", "The time left until somebody must act. If it is negative, the server log says why and what to do.")
 	written := map[string]bool{}
@@ -73,7 +76,8 @@ func writeAlerts(e exposition, alerts []adminview.Alert) {
 	}
 }
 
-// readTotals returns the result of [report.Totals], or nil if that fails. If the database fails, an alert says so.
+// readTotals counts the districts and their open and overdue cases, for the metrics. It returns nil on any error. The
+// error is dropped because a database failure is already reported as an alert.
 func (s *Server) readTotals(ctx context.Context) *report.StoreTotals {
 	totals, err := report.Totals(ctx, s.Engine)
 	if err != nil {
@@ -82,7 +86,8 @@ func (s *Server) readTotals(ctx context.Context) *report.StoreTotals {
 	return &totals
 }
 
-// exposition writes the text format of Prometheus. Package metrics cannot describe a metric.
+// exposition writes metrics in the Prometheus text format. It adds the HELP and TYPE lines, because package metrics has
+// no way to give a metric a description.
 type exposition struct{ io.Writer }
 
 func (e exposition) family(name, kind, help string) {

@@ -13,14 +13,18 @@ import (
 	"github.com/motcua/motcua/engine/notification"
 )
 
-// NotificationSettings say how a server sends notices. Without SMTP and Gateway it sends none.
+// NotificationSettings configures how the server sends notifications. If SMTP and Gateway are both empty, none are
+// sent.
 type NotificationSettings struct {
-	SMTP, From      string // as [mail.NewSender] takes them
-	Gateway, Secret string // the address of a program that passes notices on, and the key that signs them
+	SMTP, From      string // the mail server's URL and the sender's address; see [mail.NewSender]
+	Gateway, Secret string // the URL of a chat or SMS gateway, and the key that signs requests to it
 }
 
-// isInternal reports whether applicants cannot open the pages: the server has no address outside its own network,
-// or a certificate that their browsers do not trust. The applicants of a demo sit at its machine.
+// isInternal reports whether applicants cannot open the server's web pages from their own devices. It returns true if
+// the server has no public address. It also returns true if the server issues its own TLS certificate, because
+// applicants' browsers do not trust that certificate.
+//
+// A demo is never internal, because its user plays the applicant on the server's own machine.
 func (s *Settings) isInternal() bool {
 	if s.Demo {
 		return false
@@ -39,15 +43,16 @@ func (s *Settings) isInternal() bool {
 	return !strings.Contains(host, ".") || slices.Contains(privateDomains, path.Ext(host))
 }
 
-// Notifications returns the senders that the settings ask for, with links to site, and the faults of those settings.
-// A fault quotes no secret.
+// Notifications builds the configuration for sending notifications by e-mail and through a chat or SMS gateway. The
+// site parameter is the base URL for links in the messages. The diags result describes any invalid settings, and never
+// quotes a password or secret.
 func (s *Settings) Notifications(site string) (config notification.Config, diags []i18n.Text) {
 	diag := func(msg i18n.Msg, args ...any) { diags = append(diags, i18n.T(msg, args...)) }
 	config.URL = site
 	config.IsInternal = s.isInternal()
 
-	// Mail and the gateway each need two settings. If only one is given, it is checked all the same, so that the
-	// operator gets a fault and not a server that silently sends nothing.
+	// Mail and the gateway each need two settings. Validate the pair even if only one is given, so that the operator
+	// gets an error instead of a server that silently sends nothing.
 	if s.SMTP != "" || s.From != "" {
 		sender, err := mail.NewSender(s.SMTP, s.From)
 		switch {
@@ -63,7 +68,7 @@ func (s *Settings) Notifications(site string) (config notification.Config, diags
 	if s.Gateway != "" || s.Secret != "" {
 		gateway, err := s.WebhookSender().Gateway(s.Gateway, s.Secret)
 		switch {
-		case gateway == nil: // only a missing or malformed secret gives no gateway
+		case gateway == nil: // the secret is missing or malformed
 			diag("--notification-gateway needs --notification-secret, written as whsec_ followed by a key in base64")
 		case err != nil:
 			diag("--notification-gateway must be a public https:// URL, or one whose IP address is in --allow-webhook")
@@ -72,7 +77,7 @@ func (s *Settings) Notifications(site string) (config notification.Config, diags
 		}
 	}
 
-	// The people of the sample city are invented, and notices to them must not reach a real mail server or gateway.
+	// The people in the demo are invented, so messages to them must not reach a real mail server or gateway.
 	if s.Demo && (config.Mail != nil || config.Gateway != nil) {
 		diag("--demo sends no notifications; omit --smtp and --notification-gateway")
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// newPublicPages returns the pages for applicants. Nobody applies anonymously, so applying is off on them unless there
-// is a way to sign in.
+// newPublicPages returns the handler for the web pages that applicants use. Applying online requires a sign-in, so it
+// is enabled only if an OpenID provider is configured for applicants, or in a demo.
 func (s *Server) newPublicPages(ctx context.Context, settings *Settings, access *signin.Access) (http.Handler, error) {
 	config := public.Config{Access: access, PublicURL: settings.PublicURL, Log: s.Log}
 	if settings.ApplicantOpenID.Issuer != "" || settings.Demo {
@@ -24,11 +24,12 @@ func (s *Server) newPublicPages(ctx context.Context, settings *Settings, access 
 	return public.New(s.Engine, config)
 }
 
-// warnThatApplyingIsOff logs the districts whose file asks for applying online, if there are any.
+// warnThatApplyingIsOff logs a warning if any district has enabled online applications (apply_online). It is called at
+// start-up when applicants have no way to sign in, in which case that setting has no effect.
 func (s *Server) warnThatApplyingIsOff(ctx context.Context) {
 	pages := &view.Service{Name: auth.PublicPages, ForApplicants: true}
 	served, err := applicant.WithLogin(s.Engine, pages, "").Districts(ctx)
-	if err != nil { // only a part of the database may be down, and the rest can then be served
+	if err != nil { // not fatal: only part of the database may be down
 		s.Log.Warn("cannot tell which districts have apply_online", "error", err)
 		return
 	}

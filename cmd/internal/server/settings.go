@@ -13,32 +13,37 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Settings are what an operator chooses for a server. The help of `motcua serve` describes each.
+// Settings is the configuration of a [Server]. Most fields correspond to a flag of `motcua serve`, whose help describes
+// them in full. Validate the settings with [Settings.Check].
 type Settings struct {
 	Listen, PublicURL string
-	// ManageListen is the address of health and metrics. "" means Listen, for this machine only.
+	// ManageListen is a separate address for the health checks and metrics. If it is "", they are served on Listen,
+	// where /readyz and /metrics are available only to this machine.
 	ManageListen string
 
-	// Certificate and Key are PEM files. Without them the server uses HTTP.
+	// Certificate and Key are the paths of PEM files for serving TLS on Listen. If they are empty, Listen serves plain
+	// HTTP.
 	Certificate, Key string
-	// HTTPS is a second address, served with a certificate that the server gets or makes; see [Settings.ListenHTTPS].
+	// HTTPS is an optional second address. The server obtains or creates the TLS certificate for this address by
+	// itself; see [Settings.ListenHTTPS].
 	HTTPS string
-	// ACME is the directory of the authority that issues that certificate, or "letsencrypt". "" means an authority of
-	// the server's own.
+	// ACME selects who issues the certificate for HTTPS: "letsencrypt", or the directory URL of another ACME authority.
+	// If it is "", the server acts as its own certificate authority.
 	ACME string
-	// Certificates is the folder that keeps that certificate.
+	// Certificates is the folder in which the certificates for HTTPS are stored.
 	Certificates string
 
-	TrustedProxies []string // IP addresses or ranges
-	WebhookRanges  []string // likewise; the internal addresses that webhooks may reach
+	TrustedProxies []string // addresses or ranges whose X-Forwarded-For is trusted
+	WebhookRanges  []string // internal addresses or ranges that webhooks may reach
 	Hosts, Origins []string // see [httpapi.Config]
-	Backups        string   // the folder of nightly backups; "" means none
+	Backups        string   // the folder for nightly backups; "" disables them
 	OpenID         httpapi.OpenID
 	OpenIDTitle    string
-	Language       i18n.Lang // of answers to requests that ask for none
-	Demo           bool      // the engine is that of [StartDemo], and anyone can sign in as anyone
+	Language       i18n.Lang // the default language of responses
+	Demo           bool      // the engine comes from [StartDemo], and anyone can sign in as anyone
 
-	// ApplicantOpenID is the provider with which applicants sign in. Without its Issuer, only a demo lets them apply.
+	// ApplicantOpenID is the OpenID provider with which applicants sign in. If its Issuer is empty, applying online is
+	// disabled, except in a demo.
 	ApplicantOpenID httpapi.OpenID
 
 	NotificationSettings
@@ -46,7 +51,8 @@ type Settings struct {
 	https *HTTPSListener
 }
 
-// Check returns the faults in the settings.
+// Check validates the settings, and returns one message for each problem. The messages name the flags of `motcua
+// serve`.
 func (s *Settings) Check() (diags []i18n.Text) {
 	diag := func(msg i18n.Msg, args ...any) { diags = append(diags, i18n.T(msg, args...)) }
 
@@ -59,8 +65,8 @@ func (s *Settings) Check() (diags []i18n.Text) {
 	}
 	diags = append(diags, s.checkHTTPS()...)
 
-	// New would silently ignore the settings of a provider that has no issuer. A missing client id makes New
-	// fail, and is found here already only for the applicants' provider.
+	// An OpenID provider without an issuer counts as switched off, so its other settings would be silently ignored. For
+	// the officers' provider, a missing client ID is reported later, by New.
 	hasOpenIDFlag := s.OpenID != (httpapi.OpenID{}) || s.OpenIDTitle != ""
 	if hasOpenIDFlag && s.OpenID.Issuer == "" {
 		diag("--openid-issuer is required with the other --openid flags")
@@ -71,12 +77,13 @@ func (s *Settings) Check() (diags []i18n.Text) {
 	}
 
 	diags = append(diags, s.checkAddresses()...)
-	_, notificationProblems := s.Notifications("") // the site is needed only for links, and not for the faults
+	_, notificationProblems := s.Notifications("") // the site is needed only for links, not for validation
 	diags = append(diags, notificationProblems...)
 	return append(diags, s.checkListen()...)
 }
 
-// checkAddresses returns the faults of malformed URLs, host names and IP ranges. These settings are all optional here.
+// checkAddresses checks the syntax of the settings that hold URLs, host names and IP ranges, and returns one message
+// for each malformed setting. Empty settings are accepted.
 func (s *Settings) checkAddresses() (diags []i18n.Text) {
 	diag := func(msg i18n.Msg, args ...any) { diags = append(diags, i18n.T(msg, args...)) }
 
@@ -90,8 +97,8 @@ func (s *Settings) checkAddresses() (diags []i18n.Text) {
 		diag("--allow-webhook must be IP addresses or ranges, like 10.0.0.5,10.0.1.0/24")
 	}
 
-	// These names are compared with a request's host name, without its port. A URL, a wildcard or a name with a port
-	// would therefore not do what the operator expects.
+	// These names are compared with a request's host name after its port is removed. A URL, a wildcard or a name with a
+	// port would therefore not do what the operator expects.
 	isBadHost := func(name string) bool {
 		return strings.ContainsAny(name, "/*:") && net.ParseIP(name) == nil // an IPv6 address has colons, but no port
 	}
@@ -113,7 +120,8 @@ func (s *Settings) checkAddresses() (diags []i18n.Text) {
 	return diags
 }
 
-// checkListen returns a fault if Listen is malformed, or if it admits other machines and the settings do not suit that.
+// checkListen validates the address s.Listen, and returns nil if there is no problem. An address that other machines
+// can reach requires a public URL, and is not allowed in a demo.
 func (s *Settings) checkListen() []i18n.Text {
 	host, _, err := net.SplitHostPort(s.Listen)
 	if err != nil {
@@ -131,19 +139,20 @@ func (s *Settings) checkListen() []i18n.Text {
 	return nil
 }
 
-// isHostPort reports whether an address has the form host:port, where the host may be empty.
+// isHostPort reports whether address has the form "host:port". The host may be empty.
 func isHostPort(address string) bool {
 	_, _, err := net.SplitHostPort(address)
 	return err == nil
 }
 
-// WebhookSender returns the sender that WebhookRanges ask for. If one range is malformed, all are ignored.
+// WebhookSender returns a sender of webhook requests that may reach the internal addresses in s.WebhookRanges, as well
+// as public addresses. If any range is malformed, no internal address is allowed.
 func (s *Settings) WebhookSender() *httppost.Sender {
 	allowed, _ := parseRanges(s.WebhookRanges)
 	return httppost.NewSender(allowed)
 }
 
-// parseRanges parses IP addresses and ranges.
+// parseRanges parses a list of CIDR ranges and single IP addresses, such as "10.0.1.0/24" and "10.0.0.5".
 func parseRanges(words []string) (all []netip.Prefix, err error) {
 	for _, word := range words {
 		network, err := parseRange(word)
@@ -155,7 +164,7 @@ func parseRanges(words []string) (all []netip.Prefix, err error) {
 	return all, nil
 }
 
-// parseRange parses a range, or an IP address as the range that has only that address.
+// parseRange parses a CIDR range or a single IP address. For example, "10.0.0.5" gives 10.0.0.5/32.
 func parseRange(word string) (netip.Prefix, error) {
 	if single, err := netip.ParseAddr(word); err == nil {
 		single = single.Unmap()
@@ -164,7 +173,7 @@ func parseRange(word string) (netip.Prefix, error) {
 	return netip.ParsePrefix(word)
 }
 
-// parseWebURL returns nil unless address is an absolute HTTP or HTTPS URL.
+// parseWebURL parses an absolute HTTP or HTTPS URL. It returns nil for anything else.
 func parseWebURL(address string) *url.URL {
 	u, err := url.Parse(address)
 	if err != nil {
@@ -176,7 +185,8 @@ func parseWebURL(address string) *url.URL {
 	return u
 }
 
-// URL returns the address that people use for a server that listens at an address.
+// URL returns the URL that users open to reach the server. It is s.PublicURL if that is set. Otherwise it is built from
+// the given address of the listener, as in "http://127.0.0.1:8080".
 func (s *Settings) URL(at net.Addr) string {
 	switch {
 	case s.PublicURL != "":

@@ -6,28 +6,34 @@ import (
 	"time"
 )
 
-// Limits of a survey.
+// These constants set the timing of a [survey], which caches the result of a slow read.
 const (
-	surveyRest    = 50              // a result is kept this many times as long as its reading took, up to maxRest
-	surveyWait    = 3 * time.Second // a caller waits this long for a new result, and then gets the previous one
+	surveyRest    = 50              // a read that took 1 second stays fresh for this many seconds, up to survey.maxRest
+	surveyWait    = 3 * time.Second // how long a caller waits for a new result before using the previous result
 	surveyTimeout = 2 * time.Minute
 )
 
-// survey holds the result of a reading that is costly or may hang. A ward's results are always fresh, and a country's
-// are not read for each caller. At most one reading runs at a time. It is safe for concurrent use.
+// survey caches the result of a read that is expensive or may hang, such as counting all open cases for the metrics. At
+// most one read runs at a time, in the background. A survey is safe for concurrent use.
+//
+// The longer a read takes, the longer its result is reused. A small database therefore gives fresh results, and a large
+// database is not read for every caller.
 type survey[T any] struct {
-	maxRest time.Duration // however long a reading took
+	maxRest time.Duration // the longest time for which a result stays fresh
 
 	mu      sync.Mutex
 	result  T
-	running chan struct{} // closed when the running reading ends; nil if none runs
+	running chan struct{} // closed when the current read ends; nil if no read is running
 	began   time.Time
 	next    time.Time
 }
 
-// start begins a reading, unless one runs or, with mayRest, the last is recent. It returns a function that waits for
-// the reading until its context ends, and returns the latest result, which is zero until a reading has finished. That
-// function does not wait for a reading that had already run for longer than surveyWait when start was called.
+// start begins refreshing the cached result, by calling read in the background. It starts nothing if a read is already
+// running. If mayRest is true, it also starts nothing while the cached result is still fresh.
+//
+// Call the returned function to get the result. That function waits for the running read, or until its context is done.
+// It does not wait for a slow read, which is one that began more than surveyWait before this call of start. It returns
+// the newest result, or the zero value if no read has finished yet.
 func (s *survey[T]) start(read func(context.Context) T, mayRest bool) (latest func(context.Context) T) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -41,11 +47,11 @@ func (s *survey[T]) start(read func(context.Context) T, mayRest bool) (latest fu
 	}
 
 	running := s.running
-	if time.Since(s.began) > surveyWait { // a reading that is slow or hangs must not hold up each later caller too
+	if time.Since(s.began) > surveyWait { // a slow or hung read must not delay every later caller
 		running = nil
 	}
 	return func(ctx context.Context) T {
-		if running != nil { // nil while the survey rests, or if its reading is that slow
+		if running != nil { // nil if the cached result is fresh, or the read is too slow to wait for
 			select {
 			case <-running:
 			case <-ctx.Done():
@@ -58,7 +64,8 @@ func (s *survey[T]) start(read func(context.Context) T, mayRest bool) (latest fu
 	}
 }
 
-// run makes the reading that start has begun. It has a context of its own, because several callers share the result.
+// run calls read, caches the result, and wakes the callers that are waiting for it. It uses its own context, because
+// several callers share the result and none of them should be able to cancel the read.
 func (s *survey[T]) run(read func(context.Context) T) {
 	ctx, cancel := context.WithTimeout(context.Background(), surveyTimeout)
 	defer cancel()
@@ -72,7 +79,7 @@ func (s *survey[T]) run(read func(context.Context) T) {
 	s.next = time.Now().Add(min(surveyRest*time.Since(s.began), s.maxRest))
 }
 
-// runningFor returns how long the present reading has run, or 0.
+// runningFor returns how long the current read has been running, or 0 if no read is running.
 func (s *survey[T]) runningFor() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -1,17 +1,17 @@
 //i18n:keep stored: these texts become part of definitions, whose texts are hashed
 
-// Package lunar computes the Vietnamese lunar calendar at UTC+7, and from it proposes the
-// days off for years that the Government has not decided yet.
+// Package lunar converts dates to the Vietnamese lunar calendar, and predicts the public holidays of years for which
+// the Government has not announced them yet. Package procedures calls it to generate starter calendar files.
 //
-// No due date is computed from it directly. A proposal enters a calendar only as data that is
-// marked provisional, which is why this package may use floats, unlike engine/calendar.
+// No due date is computed from this package directly. A prediction enters a working calendar only as data that is
+// marked provisional. That is why this package may use floating-point arithmetic, unlike engine/calendar.
 //
-// The method is the one published by Hồ Ngọc Đức ("Thuật toán tính âm lịch"), after Meeus,
-// Astronomical Algorithms (1998). A month begins on the day of the new moon at 105° East.
-// The 11th month contains the winter solstice. In a year of thirteen months, the first month
-// without a principal solar term is the leap month. It is valid for the years 1900 to 2100.
+// The method was published by Hồ Ngọc Đức ("Thuật toán tính âm lịch"), after Meeus, Astronomical Algorithms (1998). It
+// is valid for the years 1900 to 2100. A month begins on the day of the new moon at 105° East (UTC+7). The 11th month
+// contains the winter solstice. In a year of thirteen months, the leap month is the first month in which the sun's
+// longitude crosses no multiple of 30°.
 //
-//	lunar.Of(calendar.DateOf(2030, 2, 2)) // 1/1, Tết
+//	lunar.Of(calendar.DateOf(2030, 2, 2)) // day 1 of month 1, which is Tết (Lunar New Year)
 package lunar
 
 import (
@@ -27,32 +27,34 @@ import (
 // Date is a day of the Vietnamese lunar calendar.
 type Date struct {
 	Year, Month, Day int
-	Leap             bool // the month is the leap month with that number
+	Leap             bool // the month is a leap month, which repeats the previous month's number
 }
 
-// epoch is the Julian day number of 1970-01-01.
+// epoch is the Julian day number of 1970-01-01. Adding it to a calendar.Date gives that date's Julian day number.
 const epoch = 2440588
 
-// Of returns the lunar date of a Gregorian date. On 2054-05-07 and 2062-04-09, each the last day of a lunar month, its
-// estimate of the month is one too high, and it returns day 0 of the next month. That does not affect [Propose], which
-// looks for the 1st and the 10th day of a month.
+// Of converts a Gregorian date to the Vietnamese lunar calendar.
+//
+// The result is wrong for 2054-05-07 and 2062-04-09. Each is the last day of a lunar month, but Of returns day 0 of the
+// next month. This does not affect [Propose], which looks only for the 1st and the 10th day of a month.
 func Of(d calendar.Date) Date {
 	julianDay := int(d) + epoch
 	k := int((float64(julianDay) - 2415021.076998695) / synodic) // lunar months since 1900
-	// k counts months of the mean length, and a true new moon may come before the mean one. So the next is tried first.
+	// k is an estimate from the mean length of a month, and the true new moon may come earlier than the mean. Try the
+	// next month first.
 	monthStart := newMoonDay(k + 1)
 	if monthStart > julianDay {
 		monthStart = newMoonDay(k)
 	}
 
-	// Months are counted from an 11th month. monthStart lies between the starts of two successive ones, and may equal
-	// either. year is the Gregorian year in which the later one begins.
+	// Months are counted from an 11th month, so find the two successive 11th months whose starts enclose monthStart. It
+	// may equal either start. year becomes the Gregorian year in which the later one begins.
 	year := d.Year()
 	if month11(year) < monthStart {
 		year++
 	}
 	previous11, next11 := month11(year-1), month11(year)
-	// A month has 29 or 30 days. The extra days of a year add up to far less than 29, so the division drops them.
+	// A month has 29 or 30 days. The 30th days of one year add up to far less than 29, so the division drops them.
 	monthsSince := (monthStart - previous11) / 29
 
 	// Twelve months have about 354 days, and thirteen about 384. If there are thirteen, the leap month repeats the
@@ -69,16 +71,17 @@ func Of(d calendar.Date) Date {
 		month -= 12
 	}
 
-	// The months 11 and 12 that begin with previous11 are the end of the lunar year before. The test of monthsSince
-	// tells them from the month that begins at next11, which is also numbered 11 but belongs to year.
+	// The months 11 and 12 that follow previous11 end the previous lunar year. The check of monthsSince excludes the
+	// month that begins at next11, which is also numbered 11 but belongs to year.
 	if month >= 11 && monthsSince < 4 {
 		year--
 	}
 	return Date{Year: year, Month: month, Day: julianDay - monthStart + 1, Leap: isLeap}
 }
 
-// Find returns the Gregorian date of a day in an ordinary (not leap) month of the lunar
-// year that begins in the given year.
+// Find returns the Gregorian date of a lunar date, or false if it finds no such date. The lunar year is named after the
+// Gregorian year in which it begins, and month never means a leap month. For example, Find(2030, 1, 1) returns Lunar
+// New Year, 2 February 2030.
 func Find(year, month, day int) (calendar.Date, bool) {
 	for d := calendar.DateOf(year, 1, 1); d <= calendar.DateOf(year+1, 3, 1); d++ {
 		if Of(d) == (Date{Year: year, Month: month, Day: day}) {
@@ -91,8 +94,8 @@ func Find(year, month, day int) (calendar.Date, bool) {
 // synodic is the mean length of a lunar month in days.
 const synodic = 29.530588853
 
-// month11 returns the first day of the 11th month, which contains the winter solstice of
-// the year.
+// month11 returns the Julian day number on which the 11th lunar month begins. That is the month that contains the
+// winter solstice of the given Gregorian year.
 func month11(year int) int {
 	off := int(calendar.DateOf(year, 12, 31)) + epoch - 2415021
 	k := int(float64(off) / synodic)
@@ -102,9 +105,11 @@ func month11(year int) int {
 	return newMoonDay(k - 1)
 }
 
-// leapOffset returns how many months after the 11th month a11 the leap month comes, in a
-// year of thirteen months. It is the first month in which the sun enters no new twelfth
-// of the ecliptic.
+// leapOffset finds the leap month in a lunar year of thirteen months. The a11 parameter is the Julian day number on
+// which the preceding 11th month begins. The result counts months from there, so 1 means the month right after that
+// 11th month.
+//
+// The leap month is the first month in which the sun's longitude crosses no multiple of 30°.
 func leapOffset(a11 int) int {
 	k := int(math.Floor((float64(a11)-2415021.076998695)/synodic + 0.5))
 	i, arc := 1, solarTerm(newMoonDay(k+1))
@@ -118,11 +123,12 @@ func leapOffset(a11 int) int {
 	}
 }
 
-// newMoonDay returns the Julian day number, at UTC+7, of the kth new moon after that of
-// 1900-01-01 13:52 UTC.
+// newMoonDay returns the Julian day number of the day, at UTC+7, on which the kth new moon falls. New moon 0 was on
+// 1900-01-01 at 13:52 UTC.
 func newMoonDay(k int) int { return int(math.Floor(newMoon(k) + 0.5 + 7.0/24)) }
 
-// newMoon returns the kth new moon as a Julian date in UTC.
+// newMoon returns the time of the kth new moon as a Julian date in UTC, where new moon 0 was on 1900-01-01. The formula
+// and its coefficients come from the sources in the package comment.
 func newMoon(k int) float64 {
 	n := float64(k)
 	t := n / 1236.85 // Julian centuries from 1900-01-00.5
@@ -132,7 +138,7 @@ func newMoon(k int) float64 {
 
 	// Correct the mean new moon for the uneven motions of the sun and the moon.
 	m := 359.2242 + 29.10535608*n - 0.0000333*t2 - 0.00000347*t3    // the sun's mean anomaly
-	mpr := 306.0253 + 385.81691806*n + 0.0107306*t2 + 0.00001236*t3 // the moon's
+	mpr := 306.0253 + 385.81691806*n + 0.0107306*t2 + 0.00001236*t3 // the moon's mean anomaly
 	f := 21.2964 + 390.67050646*n - 0.0016528*t2 - 0.00000239*t3    // the moon's argument of latitude
 	c := (0.1734-0.000393*t)*sin(m) + 0.0021*sin(2*m)
 	c += -0.4068*sin(mpr) + 0.0161*sin(2*mpr) - 0.0004*sin(3*mpr)
@@ -144,9 +150,9 @@ func newMoon(k int) float64 {
 	return jd + c - deltaT
 }
 
-// solarTerm returns the twelfth of the ecliptic that the sun is in at the local midnight
-// (UTC+7) that begins the Julian day. Term 0 begins at the spring equinox and term 9 at
-// the winter solstice.
+// solarTerm divides the sun's yearly path into twelve sectors of 30°, and returns the sector, from 0 to 11, that the
+// sun is in. Sector 0 begins at the spring equinox, and sector 9 at the winter solstice. The jd parameter is a Julian
+// day number, and the sun's position is taken at the start of that day at UTC+7.
 func solarTerm(jd int) int {
 	t := (float64(jd) - 2451545.5 - 7.0/24) / 36525 // Julian centuries from 2000-01-01.5
 	t2 := t * t
@@ -156,15 +162,18 @@ func solarTerm(jd int) int {
 	return int(math.Floor(math.Mod(math.Mod(l, 360)+360, 360) / 30))
 }
 
-// sin takes degrees.
+// sin returns the sine of an angle in degrees.
 func sin(degrees float64) float64 { return math.Sin(degrees * math.Pi / 180) }
 
-// Propose returns the days off that law and custom imply for a year, as closures sorted
-// by date: the statutory days of the Labour Code 2019 art. 112(1), Tết as the Prime
-// Minister usually fixes it, a day next to 2 September, chosen by its weekday, and
-// compensation under art. 111(3). From 2026 it adds 24 November (Resolution
-// 28/2026/QH16), which is not a day of art. 112(1) and so is not compensated. It
-// proposes no swapped days, and returns false outside the years 2021 to 2100.
+// Propose predicts Viet Nam's public holidays for a year in which the Government has not announced them yet. It returns
+// the days off sorted by date, or false if year is outside 2021 to 2100. The days are:
+//
+//   - the holidays of the Labour Code 2019 art. 112(1), with the five days of Tết (Lunar New Year) placed as the Prime
+//     Minister usually places them;
+//   - a day in lieu for each of those holidays that falls on a weekend (art. 111(3));
+//   - from 2026, 24 November (Resolution 28/2026/QH16), which is not in art. 112(1) and so gets no day in lieu.
+//
+// Propose does not predict swaps, in which a weekday off is made up by working on a weekend.
 func Propose(year int) ([]calendar.Closure, bool) {
 	tet, hasTet := Find(year, 1, 1)
 	kingsDay, hasKingsDay := Find(year, 3, 10)
@@ -177,7 +186,7 @@ func Propose(year int) ([]calendar.Closure, bool) {
 	days := proposal{}
 	days.add(calendar.DateOf(year, 1, 1), newYear)
 
-	before := calendar.Date(2) // by custom, this many of the five days of Tết come before lunar 1/1
+	before := calendar.Date(2) // by custom, two of the five days off come before the Lunar New Year
 	if tet.Weekday() == time.Tuesday {
 		before = 1 // the five days then run from Monday to Friday
 	}
@@ -191,8 +200,8 @@ func Propose(year int) ([]calendar.Closure, bool) {
 
 	national := calendar.DateOf(year, 9, 2)
 	days.add(national, independence)
-	// The second day is the one before, unless that is on a weekend (for a Sunday or Monday), or the day after joins
-	// the holiday to the weekend (for a Thursday).
+	// National Day has a second day off, normally 1 September. Use 3 September if the 1st is on a weekend, or if the
+	// 3rd is a Friday and so joins the holiday to the weekend.
 	switch national.Weekday() {
 	case time.Sunday, time.Monday, time.Thursday:
 		days.add(national+1, independence)
@@ -200,7 +209,7 @@ func Propose(year int) ([]calendar.Closure, bool) {
 		days.add(national-1, independence)
 	}
 
-	// 24 November is added last, because it is not compensated.
+	// Add the days in lieu before adding 24 November, which does not get one.
 	days.compensate()
 	if year >= 2026 {
 		days.add(calendar.DateOf(year, 11, 24), culture)
@@ -208,7 +217,7 @@ func Propose(year int) ([]calendar.Closure, bool) {
 	return days.sorted(), true
 }
 
-// The days of the Labour Code 2019 art. 112(1), and of Resolution 28/2026.
+// Titles of the holidays in the Labour Code 2019 art. 112(1) and Resolution 28/2026.
 var (
 	newYear      = i18n.Text{VI: "Tết Dương lịch", EN: "New Year's Day"}
 	lunarNewYear = i18n.Text{VI: "Tết Nguyên đán", EN: "Lunar New Year"}
@@ -219,18 +228,18 @@ var (
 	culture      = i18n.Text{VI: "Ngày Văn hóa Việt Nam", EN: "Vietnam Culture Day"}
 )
 
-// proposal collects a year's days off.
+// proposal maps each predicted day off in a year to its title.
 type proposal map[calendar.Date]i18n.Text
 
-// add closes a date. A date that is already closed keeps its title.
+// add makes d a day off with the given title. If d is already a day off, it keeps its first title.
 func (p proposal) add(d calendar.Date, title i18n.Text) {
 	if _, taken := p[d]; !taken {
 		p[d] = title
 	}
 }
 
-// compensate gives the next working day off for each holiday that falls on a Saturday or
-// Sunday (art. 111(3)).
+// compensate adds a day off in lieu for each holiday that falls on a Saturday or Sunday. The day in lieu is the next
+// working day, as the Labour Code 2019 art. 111(3) requires.
 func (p proposal) compensate() {
 	for _, c := range p.sorted() {
 		if !isWeekend(c.Date) {

@@ -18,26 +18,29 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// AuditResult is the cost of auditing and of sealing one ward.
+// AuditResult is the result of the audit benchmark on one database. The benchmark times an audit, which replays all
+// journals of a district. It also times the creation of a checkpoint, which is a signed hash of the district's log.
 type AuditResult struct {
 	Store string `json:"store"`
-	// Audits are of the same ward, at a quarter of its length and at all of it.
+	// Audits holds two measurements of the same district: with a quarter of Options.Audit entries, and with all of
+	// them.
 	Audits []AuditRow `json:"audits"`
-	// Checkpointed is the length of a log to which an hour has added hourOfEntries. CheckpointSeconds is the median
-	// time in which a new engine then makes its seal, with the proof from the seal before.
+	// Checkpointed is the number of entries in the log when the checkpoint was timed. CheckpointSeconds is the median
+	// time to create the checkpoint, including the proof that it extends a checkpoint from an hour earlier.
 	Checkpointed      int64   `json:"checkpointed_entries"`
 	CheckpointSeconds float64 `json:"checkpoint_seconds"`
 }
 
-// AuditRow is the cost of one audit.
+// AuditRow is the speed and cost of auditing a database, which means replaying and verifying all its journal entries.
+// The rates, Ratio and CPU are medians of several runs.
 type AuditRow struct {
 	Entries int64 `json:"entries"`
-	// PerSecond is entries audited, and Floor entries that are only read and hashed. Ratio is the one
-	// to the other. All are medians of the rounds.
+	// PerSecond is the number of entries audited per second. Floor is the rate of merely reading and hashing the
+	// entries, which is the least that an audit must do. Ratio is PerSecond / Floor.
 	PerSecond float64 `json:"per_second"`
 	Floor     float64 `json:"floor_per_second"`
 	Ratio     float64 `json:"ratio"`
-	// CPU is the processor time of this process for each entry that is audited, in microseconds.
+	// CPU is this process's CPU time per audited entry, in microseconds.
 	CPU float64 `json:"cpu_us"`
 	// Peak is the peak memory of the whole process in bytes, or null if the system does not report it.
 	Peak *int64 `json:"peak_bytes"`
@@ -46,16 +49,19 @@ type AuditRow struct {
 const (
 	auditedWard = "audited"
 	auditSteps  = 3
-	// hourOfEntries is ten times what a busy ward writes in an hour.
+	// hourOfEntries is the number of entries that are written between two hourly checkpoints. It is ten times what a
+	// busy district writes in an hour.
 	hourOfEntries = 2000
 )
 
-// measureAudit audits a ward at two lengths, and then measures its seal. It must have the database to itself, because
-// an audit reads all of it.
+// measureAudit runs the audit benchmark. It fills one district with journal entries, and times an audit (a replay of
+// all journals) at two sizes. It then times the creation of a checkpoint, which is a signed hash of the district's log.
+//
+// The database must hold no other districts, because an audit reads all of them.
 func measureAudit(ctx context.Context, opts Options, db database, steps *progress) (result AuditResult, err error) {
 	result.Store = db.name()
-	// The ward grows to a quarter of its length and then by the rest. The two lengths show whether the cost of an
-	// entry, or the memory, grows with the log.
+	// Measure at a quarter of the size and again at the full size, to show whether memory or the cost per entry grows
+	// with the log.
 	quarterOfEntries := opts.Audit / 4
 	for _, entries := range []int{quarterOfEntries, opts.Audit - quarterOfEntries} {
 		if err := growWard(ctx, db, entries); err != nil {
@@ -79,7 +85,9 @@ func measureAudit(ctx context.Context, opts Options, db database, steps *progres
 	return result, err
 }
 
-// growWard adds cases with at least that many entries in all to the ward, and lets the readers catch up.
+// growWard adds at least the given number of journal entries to the district of the audit benchmark, by running new
+// cases to their end. It creates the district if necessary. It then finishes all background work, so that none is left
+// to slow the next measurement.
 func growWard(ctx context.Context, p database, entries int) error {
 	e, s, err := openEngine(ctx, p, nil)
 	if err != nil {
@@ -95,9 +103,11 @@ func growWard(ctx context.Context, p database, entries int) error {
 	return errors.Join(e.RunOnce(ctx), p.vacuum(ctx))
 }
 
-// takeCheckpoint seals the ward, and returns the seal and the time that sealing took. It uses a new engine, so that the
-// caches of an earlier engine cannot shorten that time. Unless last is the zero Seal, it also checks the proof that the
-// new seal extends last.
+// takeCheckpoint creates a checkpoint (a signed hash of the logs) for the benchmark's district, and returns the
+// checkpoint and the time taken. It uses a new engine, so that warm caches cannot shorten that time.
+//
+// The caller passes the previous checkpoint, or the zero value if there is none. takeCheckpoint verifies that the new
+// checkpoint extends the previous one.
 func takeCheckpoint(ctx context.Context, db database, last checkpoint.Signed) (checkpoint.Signed, time.Duration, error) {
 	eng, st, err := openEngine(ctx, db, nil)
 	if err != nil {
@@ -117,14 +127,14 @@ func takeCheckpoint(ctx context.Context, db database, last checkpoint.Signed) (c
 	if err != nil {
 		return next, took, err
 	}
-	// The ward's first seal has no predecessor to extend.
 	if last.Text != "" {
 		err = next.Extends(last, &checkpoint.Consistency{Log: doc.Proof, ConfigLog: doc.ConfigLogProof})
 	}
 	return next, took, err
 }
 
-// oneCheckpoint is a witness that has a single seal.
+// oneCheckpoint is a [checkpoint.Archive] that holds a single checkpoint (a signed hash of a district's logs), for an
+// audit to verify.
 type oneCheckpoint checkpoint.Kept
 
 func (s oneCheckpoint) Districts() ([]string, error) { return []string{s.District}, nil }
@@ -132,8 +142,10 @@ func (s oneCheckpoint) Checkpoints(string) ([]checkpoint.Kept, error) {
 	return []checkpoint.Kept{checkpoint.Kept(s)}, nil
 }
 
-// measureOneAudit audits a whole database once in each round, against seals unless they are nil, and returns the
-// medians. Each round first times the floor, which is merely reading and hashing the logs.
+// measureOneAudit audits the whole database rounds times, and returns the median speed and cost. An audit replays and
+// verifies all journal entries. If checkpoints is not nil, the audit also compares the logs with those signed hashes.
+//
+// Before each audit, measureOneAudit times merely reading and hashing the same entries, as a baseline.
 func measureOneAudit(ctx context.Context, db database, rounds int, checkpoints checkpoint.Archive) (row AuditRow, err error) {
 	st, err := db.open(ctx)
 	if err != nil {
@@ -145,7 +157,7 @@ func measureOneAudit(ctx context.Context, db database, rounds int, checkpoints c
 		return row, err
 	}
 
-	// The peak must not include the memory that filling the database took.
+	// Reset the peak, so that it excludes the memory that was used to fill the database.
 	debug.FreeOSMemory()
 	resetPeakMemory()
 
@@ -180,7 +192,8 @@ func measureOneAudit(ctx context.Context, db database, rounds int, checkpoints c
 	return row, nil
 }
 
-// hashLog reads and hashes the log of a district, which is the least that an audit must do, and counts its entries.
+// hashLog reads all journal entries of a district, verifies their hashes, and returns their number. That is the least
+// that an audit must do, so the benchmark uses it as a baseline.
 func hashLog(ctx context.Context, st store.Store, district string) (entries int64, err error) {
 	for rec, err := range st.Log(ctx, district, 0) {
 		if err != nil {
@@ -194,12 +207,13 @@ func hashLog(ctx context.Context, st store.Store, district string) (entries int6
 	return entries, nil
 }
 
-// timeAudit audits a database once. It returns the entries per second, and the microseconds of CPU per entry. A
-// discrepancy is an error.
+// timeAudit runs one audit, which replays and verifies all journals in st. It returns the entries audited per second,
+// and the microseconds of CPU time per entry. If the audit finds a discrepancy, that discrepancy is returned as the
+// error.
 func timeAudit(ctx context.Context, st store.Store, checkpoints checkpoint.Archive) (rate, cpu float64, err error) {
 	began := time.Now()
 	cpuBefore := ownCPU()
-	// The unwrapped store is audited, so that its own checks run too.
+	// Unwrap the store, so that the audit also runs the store's own integrity checks.
 	verdict, err := audit.Replay(ctx, counting(st).Store, audit.Options{Checkpoints: checkpoints})
 	took := time.Since(began)
 	if err != nil {
@@ -214,11 +228,14 @@ func timeAudit(ctx context.Context, st store.Store, checkpoints checkpoint.Archi
 	return entries / took.Seconds(), float64(cpuUsed.Microseconds()) / entries, nil
 }
 
-// measureCheckpoint lengthens the ward's log to at least opts.Sealed entries, and measures the seal of its last hour.
+// measureCheckpoint times the creation of an hourly checkpoint (a signed hash of a district's log) on a very long log.
+//
+// It grows the log to about opts.Checkpointed entries, takes a first checkpoint, and adds an hour's worth of entries.
+// It then times the next checkpoint, and sets result.Checkpointed and result.CheckpointSeconds.
 func measureCheckpoint(ctx context.Context, opts Options, db database, result *AuditResult) error {
-	// A seal and its proof read little more than the last two blocks of the log, of 4,096 entries each. Filler entries
-	// are a few bytes long and would make that look too cheap, so real ones come between the filler and the last hour.
-	// An opts.Audit below 10,000 shortens this tail too, which keeps a small run short.
+	// End the log with real entries. A checkpoint and its proof read little more than the last two blocks of 4,096
+	// entries, and the tiny filler entries would make that look too cheap. Use fewer real entries if opts.Audit is
+	// small, to keep a small run short.
 	realTail := min(opts.Audit, 10_000)
 	if err := writeFiller(ctx, db, int64(opts.Checkpointed-realTail-hourOfEntries)); err != nil {
 		return err
@@ -248,8 +265,11 @@ func measureCheckpoint(ctx context.Context, opts Options, db database, result *A
 	return nil
 }
 
-// writeFiller lengthens the ward's log to a size with made-up entries, because deciding ten million
-// would take an hour. They are hashed into the tree like any others, but delivery and summaries skip them.
+// writeFiller pads the log of the benchmark's district with dummy entries until the log has size entries. It writes
+// directly to the store, because creating ten million entries through the engine would take an hour.
+//
+// A checkpoint (a signed hash of the log) covers the dummy entries like any others. They cannot be decoded, so
+// writeFiller makes the engine's background work skip them.
 func writeFiller(ctx context.Context, db database, size int64) error {
 	st, err := db.open(ctx)
 	if err != nil {
@@ -263,7 +283,7 @@ func writeFiller(ctx context.Context, db database, size int64) error {
 	}
 	ward := found[0]
 	if ward.Log >= size {
-		return nil // the audited entries already make the log long enough
+		return nil // the log is already long enough
 	}
 
 	for position := ward.Log; position < size; {
@@ -282,7 +302,7 @@ func writeFiller(ctx context.Context, db database, size int64) error {
 		position += entries
 	}
 
-	// These readers decode entries, so their cursors are moved past the filler.
+	// Move the cursors of event delivery and of summaries past the dummy entries, which they could not decode.
 	for _, reader := range []string{"deliver", "summary"} {
 		from, err := st.Cursor(ctx, auditedWard, reader)
 		if err != nil {
@@ -295,8 +315,10 @@ func writeFiller(ctx context.Context, db database, size int64) error {
 	return nil
 }
 
-// fillerCase returns an ended case with made-up entries, for a log that has the given length. Each entry holds only
-// its position in the log.
+// fillerCase returns a change that stores one ended dummy case with the given number of journal entries. Benchmarks use
+// it to lengthen a district's log quickly. The logLength parameter is the current length of that log.
+//
+// The entries are not valid events. Each contains only its position in the log, as text.
 func fillerCase(logLength, entries int64, at time.Time) store.Change {
 	change := store.Change{Row: store.Row{
 		District: auditedWard,
@@ -313,7 +335,8 @@ func fillerCase(logLength, entries int64, at time.Time) store.Change {
 	return change
 }
 
-// printAudit prints the audits, one on each line, and the seal.
+// printAudit prints the result of the audit benchmark. It prints one line for each audit that was timed, and then the
+// time to create a checkpoint (a signed hash of the log).
 func printAudit(p *render.Printer, r *AuditResult) {
 	p.WriteString("\n")
 	for _, a := range r.Audits {

@@ -1,10 +1,18 @@
-// Package bench measures the engine end to end on real databases, and compares it with the ceiling: the rate at which
-// the database itself writes the same rows. The contenders take turns in a rotating order, and each ratio uses the
-// ceiling of the same round, so a temporarily busy machine slows both.
-//
-// The package passes no judgement on the results and knows nothing about the command line.
+// Package bench measures the speed of the engine and the server on real databases. It implements `motcua-lab bench`,
+// which parses the flags and calls [Run].
 //
 //	report, err := bench.Run(ctx, bench.Options{Stores: []string{"sqlite"}})
+//
+// The default benchmark measures transitions per second. It uses these terms:
+//
+//   - The ceiling is the baseline: the rate at which the database writes the same rows without the engine.
+//   - A caller is a goroutine that sends one command after another without pausing.
+//   - A contender is one configuration to measure, such as the ceiling, or the engine with 16 callers.
+//   - A round runs each contender once. Each contender is compared with the ceiling of the same round, so a temporarily
+//     busy machine slows both.
+//   - A summary is a cached row about one case, which lists and reports read. The engine updates it in the background.
+//
+// The package only reports numbers. It does not decide whether they are good enough.
 package bench
 
 import (
@@ -17,46 +25,53 @@ import (
 	"time"
 )
 
-// Options select what is measured. Zero values select defaults.
+// Options selects the benchmarks that [Run] runs, and their sizes. Districts, Callers, Time, Rounds and Cases have
+// defaults.
+//
+// By default, Run measures transitions per second. Setting City, Wards, Audit or Subscriber runs that benchmark
+// instead, unless Districts is set too.
 type Options struct {
-	// Stores are "sqlite" and "postgres".
+	// Stores lists the kinds of database to measure: "sqlite" and "postgres".
 	Stores []string
-	// URL is the owner's address of an empty PostgreSQL database. If it is "", a temporary server is started.
+	// URL is the address of an empty PostgreSQL database, with its owner's credentials. If URL is "", a temporary
+	// server is started.
 	URL string
-	// Districts and Callers list the numbers of districts and of concurrent callers to measure.
+	// Districts and Callers list the numbers of districts and of concurrent callers. Every combination is measured.
 	Districts, Callers []int
-	// Time is how long each contender runs in each of the Rounds.
+	// Time is the length of one measurement, and Rounds is how many times each measurement is made.
 	Time   time.Duration
 	Rounds int
-	// Cases is the number of cases that the load moves, over all districts.
+	// Cases is the number of open cases that receive the transitions, over all districts.
 	Cases int
-	// History is the number of entries of ended cases that are written first.
+	// History is the number of journal entries of ended cases to write before measuring.
 	History int
-	// City, if not 0, is the number of past cases in a city that Program, a motcua binary, serves.
-	// With City, Districts has no default.
+	// City, if not 0, measures the server on a city with that many past cases; see [ServerResult].
+	//
+	// Program is the path of the motcua binary. The City, Wards and Years benchmarks start it as their server.
 	City    int
 	Program string
-	// Wards, if not 0, is the number of wards on which Program is started; see CountryResult. With Wards, Districts has
-	// no default.
+	// Wards, if not 0, measures the server's first requests with that many districts; see [CountryResult].
 	Wards int
-	// Pending, if not 0, turns the timer benchmark on; see TimerResult.
+	// Pending, if not 0, measures timers. It is the number of cases with a distant deadline, and Storm is the number
+	// that fall due at once; see [TimerResult].
 	Pending, Storm int
-	// Audit, if not 0, is the number of entries of a ward that is audited, and Sealed the length at which it is
-	// then sealed; see AuditResult. With Audit, Districts has no default.
+	// Audit, if not 0, measures the audit of a district with that many entries. The district's log then grows to
+	// Checkpointed entries, to time a checkpoint; see [AuditResult].
 	Audit, Checkpointed int
-	// Subscriber measures a subscription; see SubscriberResult. With Subscriber, Districts has no default.
+	// Subscriber measures the cost of an event subscription; see [SubscriberResult].
 	Subscriber bool
-	// Life, if not 0, is the number of weeks for which the sample city is simulated on PostgreSQL; see LifeResult. It
-	// must be at least 2, and nothing else is then measured.
+	// Life, if not 0, simulates a city on PostgreSQL for that many weeks, to measure the total cost of a case; see
+	// [LifeResult]. It must be at least 2. No other benchmark runs.
 	Life int
-	// Years, if not 0, is the length of a ward's history, at Cases a year, that Program serves beside one of a quarter;
-	// see YearsResult. It needs two temporary PostgreSQL servers, so URL must be "". Nothing else is then measured.
+	// Years, if not 0, measures the server on a district with that many years of history and Cases cases per year; see
+	// [YearsResult]. It starts two PostgreSQL servers, so URL must be "". No other benchmark runs.
 	Years int
-	// Progress, if set, is called after each step.
+	// Progress, if set, is called with the number of finished steps and the total number of steps.
 	Progress func(done, of int)
 }
 
-// ceilingCallers is the number of callers of the ceiling. On PostgreSQL each has its own connection.
+// ceilingCallers is the number of concurrent writers in the baseline measurement of the bare database. On PostgreSQL,
+// each writer has its own connection.
 const ceilingCallers = 16
 
 func (o Options) withDefaults() Options {
@@ -70,14 +85,14 @@ func (o Options) withDefaults() Options {
 
 	o.Time = cmp.Or(o.Time, time.Second)
 	o.Rounds = cmp.Or(o.Rounds, 3)
-	o.Cases = cmp.Or(o.Cases, 9_000) // a district has 9,999 case numbers a day
+	o.Cases = cmp.Or(o.Cases, 9_000) // fits in the 9,999 case numbers that a district can issue in a day
 	if o.Progress == nil {
 		o.Progress = func(int, int) {}
 	}
 	return o
 }
 
-// Report holds all results.
+// Report holds the results of [Run]. The field of a benchmark that did not run is empty.
 type Report struct {
 	Machine     Machine            `json:"machine"`
 	Rows        []Row              `json:"rows"`
@@ -90,52 +105,60 @@ type Report struct {
 	Years       *YearsResult       `json:"years,omitempty"`
 }
 
-// Row is the result of one contender on one store: "ceiling", "engine", or "in-tx", which is the engine with a row of
-// the program in each move's transaction.
+// Row is the throughput and cost of one configuration in the default benchmark. Contender says what was measured:
+//
+//   - "ceiling": the bare database, writing the same rows as the engine;
+//   - "engine": the engine;
+//   - "in-tx": the engine, with an extra application row inserted in each transition's transaction.
 type Row struct {
 	Store     string `json:"store"`
 	Contender string `json:"contender"`
 	Districts int    `json:"districts"`
 	Callers   int    `json:"callers"`
-	// Ratio is the rate relative to the ceiling of the same round: the median, lowest and highest of the rounds.
+	// Ratio is the median throughput relative to "ceiling" over all rounds. RatioLowest and RatioHighest give the
+	// range.
 	Ratio        float64 `json:"ratio"`
 	RatioLowest  float64 `json:"ratio_lowest"`
 	RatioHighest float64 `json:"ratio_highest"`
-	// PerSecond is the number of acknowledged transitions per second: the median, lowest and highest. Except for the
-	// ceiling, it includes the time for their summaries.
+	// PerSecond is the median number of committed transitions per second. Lowest and Highest give the range. For the
+	// engine, the time includes updating the case summaries (cached rows that lists and reports read).
 	PerSecond float64 `json:"per_second"`
 	Lowest    float64 `json:"lowest"`
 	Highest   float64 `json:"highest"`
-	// Commits, Rows, WAL and CPU are costs per transition. They are null if the store does not report them.
+	// Commits, Rows, WAL and CPU are costs per transition. WAL is bytes of write-ahead log, and CPU is microseconds.
+	// Each is null if the store does not report it.
 	Commits *float64 `json:"commits"`
 	Rows    *float64 `json:"rows"`
 	WAL     *float64 `json:"wal_bytes"`
 	CPU     *float64 `json:"cpu_us"`
-	// SummaryWAL and SummaryCPU are the costs of a summary. In real work each transition gets one, because the next
-	// comes much later. HOT is the share of the updates of cases that PostgreSQL made without writing to an index.
+	// SummaryWAL and SummaryCPU are the costs of updating one summary. In real use, transitions are far apart, so each
+	// transition pays this once. HOT is the fraction of updates to case rows that PostgreSQL made without writing to an
+	// index.
 	SummaryWAL *float64 `json:"summary_wal_bytes"`
 	SummaryCPU *float64 `json:"summary_cpu_us"`
 	HOT        *float64 `json:"hot"`
-	// P50 and P99 are latencies in milliseconds.
+	// P50 and P99 are the 50th and 99th percentiles of a transition's latency, in milliseconds.
 	P50 float64 `json:"p50_ms"`
 	P99 float64 `json:"p99_ms"`
 }
 
-// gcPercent is the GOGC that suits a server, whose live heap is small compared with what commands allocate. It costs
-// about 100 MB and saves a tenth of the CPU time.
+// gcPercent is the GOGC value that the benchmarks use. It suits a server, whose live heap is small compared with what
+// commands allocate. It costs about 100 MB and saves a tenth of the CPU time.
 const gcPercent = 400
 
-// Run runs the benchmarks. It removes the databases that it creates; a database at Options.URL keeps the cases.
+// Run runs the benchmarks that opts selects, and returns their results. It removes the temporary databases that it
+// creates. If opts.URL names a database, the benchmark's data is left in that database.
 func Run(ctx context.Context, opts Options) (Report, error) {
 	opts = opts.withDefaults()
 	report := Report{Machine: thisMachine()}
-	// A GOGC that the user has set wins, so that other settings can be measured.
+	// Respect a GOGC that the user has set, so that other values can be measured.
 	if os.Getenv("GOGC") == "" {
 		previous := debug.SetGCPercent(gcPercent)
 		defer debug.SetGCPercent(previous)
 	}
 
-	// These two need PostgreSQL with a virtual clock, so each runs alone, whatever else the options ask for.
+	// These two benchmarks need PostgreSQL with a virtual clock, so each runs alone and ignores the other benchmarks'
+	// options.
 	if opts.Years > 0 {
 		if err := measureYears(ctx, opts, &report); err != nil {
 			return Report{}, err
@@ -164,7 +187,7 @@ func Run(ctx context.Context, opts Options) (Report, error) {
 	return report, nil
 }
 
-// measureStore runs the selected benchmarks on one database, and adds their results to the report.
+// measureStore runs the benchmarks that opts selects on one database, and appends their results to report.
 func measureStore(ctx context.Context, opts Options, db database, report *Report, steps *progress) error {
 	version, err := db.version(ctx)
 	if err != nil {
@@ -172,7 +195,7 @@ func measureStore(ctx context.Context, opts Options, db database, report *Report
 	}
 	report.Machine.Stores = append(report.Machine.Stores, db.name()+" "+version)
 
-	// The audit comes first, because it reads everything that the database holds.
+	// Run the audit first, because it would also read the data that the other benchmarks leave in the database.
 	if opts.Audit > 0 {
 		result, err := measureAudit(ctx, opts, db, steps)
 		if err != nil {
@@ -223,16 +246,23 @@ func measureStore(ctx context.Context, opts Options, db database, report *Report
 	return nil
 }
 
-// contender is the ceiling, or the engine with some number of callers.
+// contender is one configuration that a benchmark measures, such as the bare database or the engine with 16 concurrent
+// callers. It collects one sample for each round of the benchmark.
 type contender struct {
 	row     Row
 	run     func(ctx context.Context, callers int, warm, measured time.Duration) (sample, error)
 	samples []sample
-	// summaries are the costs of summarising the cases that each round has moved. The ceiling has none.
+	// summaries holds, for each round, the cost of updating the cached case summaries afterwards. It is empty for the
+	// bare database.
 	summaries []sample
 }
 
-// compare measures the ceiling and the engine with the load spread over some districts.
+// compare runs the default benchmark, which compares the engine's transitions per second with those of the bare
+// database. The cases are spread over the given number of districts.
+//
+// The first Row of the result is the bare database, which is called the ceiling. The engine then has one Row for each
+// number of concurrent callers in opts.Callers. If the database supports Command.InTx (an application's own SQL in a
+// command's transaction), a last Row measures that too.
 func compare(ctx context.Context, opts Options, db database, districts int, steps *progress) ([]Row, error) {
 	fix, err := newFixture(ctx, opts, db, districts)
 	if err != nil {
@@ -251,7 +281,7 @@ func compare(ctx context.Context, opts Options, db database, districts int, step
 	for _, callers := range opts.Callers {
 		contenders = append(contenders, &contender{row: Row{Contender: "engine", Callers: callers}, run: fix.run})
 	}
-	// Citus cannot run Command.InTx, so it is measured without this contender.
+	// Skip this contender on Citus, which cannot run Command.InTx.
 	if canJoin(ctx, db) {
 		contenders = append(contenders, &contender{row: Row{Contender: "in-tx", Callers: ceilingCallers}, run: fix.runInTx})
 	}
@@ -259,18 +289,18 @@ func compare(ctx context.Context, opts Options, db database, districts int, step
 	if err := db.vacuum(ctx); err != nil {
 		return nil, err
 	}
-	// Write the summaries of the fixture's own moves now, so that no round pays for them.
+	// Finish the background work that the set-up has left, so that the first round does not pay for it.
 	if _, err := fix.summarise(ctx); err != nil {
 		return nil, err
 	}
 
 	for round := range opts.Rounds {
 		for i := range contenders {
-			next := contenders[(i+round)%len(contenders)] // the order rotates from round to round
+			next := contenders[(i+round)%len(contenders)] // rotate the order in each round
 			if err := next.measureTransitions(ctx, db, opts.Time); err != nil {
 				return nil, err
 			}
-			// The ceiling writes only to copies of the tables, so its moves leave nothing to summarise.
+			// The ceiling writes only to copies of the tables, so it leaves no summaries to update.
 			if next != baseline {
 				if err := next.measureSummaries(ctx, fix); err != nil {
 					return nil, err
@@ -289,7 +319,8 @@ func compare(ctx context.Context, opts Options, db database, districts int, step
 	return rows, nil
 }
 
-// measureTransitions runs the contender for one round, after a warm-up of a quarter of its length.
+// measureTransitions runs one round of the benchmark for this configuration, and appends the throughput and costs to
+// k.samples. The length parameter is the duration of the measurement, which follows a warm-up a quarter as long.
 func (k *contender) measureTransitions(ctx context.Context, db database, length time.Duration) error {
 	transitions, err := db.measure(ctx, func() (sample, error) { return k.run(ctx, k.row.Callers, length/4, length) })
 	if err != nil {
@@ -299,8 +330,10 @@ func (k *contender) measureTransitions(ctx context.Context, db database, length 
 	return nil
 }
 
-// measureSummaries measures the summaries of the cases that the contender has just moved, and charges their time to
-// that round.
+// measureSummaries measures the background work that a round of transitions has left: updating the summaries (cached
+// rows for lists and reports) of the changed cases. It appends the cost to k.summaries.
+//
+// The time also counts against that round's throughput, so call measureSummaries right after measureTransitions.
 func (k *contender) measureSummaries(ctx context.Context, fix *fixture) error {
 	summaries, err := fix.db.measure(ctx, func() (sample, error) { return fix.summarise(ctx) })
 	if err != nil {
@@ -311,7 +344,9 @@ func (k *contender) measureSummaries(ctx context.Context, fix *fixture) error {
 	return nil
 }
 
-// summarise combines the rounds of a contender into its row. Each ratio is to the same round of ceiling.
+// summarise combines the measurements of all rounds of a benchmark into one result row of medians and ranges. The
+// ceiling parameter holds the measurements of a baseline, such as the bare database. Each round is compared with the
+// same round of the baseline.
 func (k *contender) summarise(ceiling []sample) Row {
 	var ratios, rates, p50, p99 []float64
 	for i, round := range k.samples {
@@ -341,15 +376,19 @@ func (k *contender) summarise(ceiling []sample) Row {
 		updates += round.updates
 		hotUpdates += round.hotUpdates
 	}
-	// Only PostgreSQL reports updates, and only those of the real cases. So HOT stays null for SQLite, and for the
-	// ceiling, which moves copies.
+	// Only PostgreSQL reports updates, and only for the real cases table. HOT therefore stays nil for SQLite, and for
+	// the ceiling, which writes to a copy of the table.
 	if updates > 0 {
 		row.HOT = new(float64(hotUpdates) / float64(updates))
 	}
 	return row
 }
 
-// perAction returns the median of a cost per transition or summary, or nil if the cost is unknown for any round.
+// perAction returns the median cost of one operation, such as a transition, over several rounds of a benchmark. The
+// cost function picks the total to use, such as a round's CPU time.
+//
+// The result is nil if there are no rounds, or if that cost was not measured. A total of zero or less counts as not
+// measured.
 func perAction(rounds []sample, cost func(sample) int64) *float64 {
 	var all []float64
 	for _, s := range rounds {
@@ -369,7 +408,7 @@ func medianAndRange(all []float64) (median, lowest, highest float64) {
 	return s[len(s)/2], s[0], s[len(s)-1]
 }
 
-// progress counts the steps for Options.Progress.
+// progress counts the finished steps of a run, and reports each step to Options.Progress.
 type progress struct {
 	report       func(done, of int)
 	count, total int
@@ -380,6 +419,7 @@ func (s *progress) step() {
 	s.report(s.count, s.total)
 }
 
+// stepCount returns the total number of progress steps that the selected benchmarks will report, for a progress bar.
 func (o Options) stepCount() int {
 	each := len(o.Districts)*(1+o.Rounds*(2+len(o.Callers))) + o.Wards
 	if o.Audit > 0 {

@@ -17,18 +17,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ceiling measures what the database itself allows. It moves copies of the cases with prepared statements, one durable
-// commit per move. A move updates the case row and inserts an entry, with the sizes, columns and indexes of the real
-// ones. It checks nothing.
+// ceiling is the baseline that the engine is compared with: it measures how fast the bare database can store
+// transitions.
+//
+// It works on copies of the real tables, with the same columns, indexes and row sizes. For each transition it updates
+// the case's row and inserts a journal entry, using prepared statements and one durable commit. It checks no rules.
 type ceiling struct {
-	// connect prepares one caller.
+	// connect returns the write function for one goroutine, and a function that releases its connection.
 	connect func(context.Context) (write ceilingWrite, disconnect func(), err error)
 	close   func()
 
 	counter  *writeCounter
 	cases    []ceilingCase
-	locks    []sync.Mutex // by case, held while the case is moved
-	rows     [2]store.Row // the rows that a case alternates between
+	locks    []sync.Mutex // one for each case, held while that case is written
+	rows     [2]store.Row // the two sets of values that a case's row alternates between
 	entry    store.Record
 	position atomic.Int64
 }
@@ -39,10 +41,12 @@ type ceilingCase struct {
 	seq      int64
 }
 
-// ceilingWrite commits the next move of a case.
+// ceilingWrite commits one transition of case k directly to the database, without the engine.
 type ceilingWrite func(ctx context.Context, k *ceilingCase) error
 
-// loadCeiling reads the copied cases from a table. The caller sets connect and close.
+// loadCeiling returns a ceiling, which is a benchmark of the database without the engine. The ceiling works on the
+// cases in the named table, which must be a copy of the real cases table. Its commits are counted in counter. The
+// caller must set the result's connect and close fields.
 func loadCeiling(ctx context.Context, db *sql.DB, table string, counter *writeCounter) (*ceiling, error) {
 	rows, err := db.QueryContext(ctx, `select district_id, case_id, seq from `+table)
 	if err != nil {
@@ -60,11 +64,14 @@ func loadCeiling(ctx context.Context, db *sql.DB, table string, counter *writeCo
 	}
 
 	c.locks = make([]sync.Mutex, len(c.cases))
-	c.position.Store(1 << 40) // positions are unique in a district, so new ones start beyond those that were copied
+	c.position.Store(1 << 40) // start far beyond the copied entries, because log positions must be unique in a district
 	return c, rows.Err()
 }
 
-// run measures one round. Its entries have the size that the engine has written since the last round.
+// run measures how fast the database commits transitions without the engine, for the given number of concurrent
+// callers. The two durations are the lengths of the warm-up and of the measurement.
+//
+// For a fair comparison, each journal entry is as large as the average entry that the engine has recently written.
 func (c *ceiling) run(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
 	if rows, entry, ok := c.counter.typicalTransition(); ok {
 		c.rows = rows
@@ -84,7 +91,8 @@ func (c *ceiling) run(ctx context.Context, callers int, warm, measured time.Dura
 	return runLoad(ctx, callers, warm, measured, func(caller int) error { return c.moveRandomCase(ctx, writes[caller]) })
 }
 
-// moveRandomCase moves a random case that no other caller is moving.
+// moveRandomCase commits one transition of a random case, using the given write function. It picks a case that no other
+// goroutine is writing.
 func (c *ceiling) moveRandomCase(ctx context.Context, write ceilingWrite) error {
 	i := rand.IntN(len(c.cases))
 	for !c.locks[i].TryLock() {
@@ -96,11 +104,12 @@ func (c *ceiling) moveRandomCase(ctx context.Context, write ceilingWrite) error 
 		return fmt.Errorf("the ceiling: %w", err)
 	}
 	c.cases[i].seq++
-	c.counter.commit(nil, 2) // the case row and the entry
+	c.counter.commit(nil, 2) // two rows: the case and the entry
 	return nil
 }
 
-// ceilingTransition holds the values that one move writes.
+// ceilingTransition holds the column values for one made-up transition. The baseline benchmark (the ceiling) writes
+// these values with plain SQL, to measure the database without the engine.
 type ceilingTransition struct {
 	row      *store.Row
 	at, wake time.Time
@@ -109,6 +118,8 @@ type ceilingTransition struct {
 	hash     [32]byte
 }
 
+// nextTransition makes up the column values for a case's next transition, so that the transition can be written with
+// plain SQL. The values imitate real rows that the engine has written.
 func (c *ceiling) nextTransition(k *ceilingCase) ceilingTransition {
 	transition := ceilingTransition{
 		row:      &c.rows[(k.seq+1)%2],
@@ -121,7 +132,7 @@ func (c *ceiling) nextTransition(k *ceilingCase) ceilingTransition {
 	return transition
 }
 
-// checkMoved takes the result of a statement and fails unless it changed exactly one row.
+// checkMoved takes the results of an SQL Exec call, and returns an error unless the statement changed exactly one row.
 func checkMoved(result sql.Result, err error) error {
 	if err != nil {
 		return err
@@ -152,10 +163,13 @@ func execAll(ctx context.Context, on connection, statements []string) error {
 	return nil
 }
 
-// copySummaries fills a city by copying the summaries of one district to others, with the three tables that the store
-// maintains along with them. The schema is "" or ends in a dot, and no name may contain a quote. The query indexes
-// returns the names and definitions of the summary table's secondary indexes, which are dropped and rebuilt because
-// that is much faster than maintaining them.
+// copySummaries copies all case summaries (cached rows for lists and reports) from one district to several others, to
+// fill a large database quickly. It also copies the three tables that the store derives from the summaries. District
+// names must not contain quotes.
+//
+// The schema parameter is a prefix for table names, such as "motcua." or "". The indexes parameter is an SQL query that
+// returns the name and definition of each secondary index on the summary table. Those indexes are dropped and rebuilt,
+// which is much faster than updating them.
 func copySummaries(ctx context.Context, on connection, indexes, schema, from string, to []string) error {
 	rows, err := on.QueryContext(ctx, indexes)
 	if err != nil {
@@ -179,7 +193,7 @@ func copySummaries(ctx context.Context, on connection, indexes, schema, from str
 		copyRows = append(copyRows,
 			fmt.Sprintf(`create temp table one_%[2]s as select * from %[1]s%[2]s where district_id = (select district_id from %[1]sdistrict where name = '%[3]s')`, schema, table, from),
 			fmt.Sprintf(`alter table one_%s drop column district_id`, table))
-		for _, name := range to { // one transaction each, to keep the WAL small
+		for _, name := range to { // one transaction per district, to keep the write-ahead log small
 			copyRows = append(copyRows, fmt.Sprintf(`insert into %[1]s%[2]s select d.district_id, o.* from %[1]sdistrict d cross join one_%[2]s o where d.name = '%[3]s'`, schema, table, name))
 		}
 		copyRows = append(copyRows, `drop table one_`+table)

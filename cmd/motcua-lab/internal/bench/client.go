@@ -16,13 +16,15 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// client calls the server over HTTP, with a token for each officer.
+// client sends HTTP requests to the server that is being measured.
 type client struct {
 	url    string
 	http   *http.Client
-	tokens map[string]string // by district and officer
+	tokens map[string]string // API tokens, keyed by district + officer
 }
 
+// issueTokens creates API tokens for the officers of the given districts, and stores them in w.tokens. Every benchmark
+// district has two officers, whose IDs are "an" and "binh".
 func (w *client) issueTokens(ctx context.Context, auth *signin.Access, districts []string) (err error) {
 	for _, district := range districts {
 		for _, officer := range []string{"an", "binh"} {
@@ -39,13 +41,13 @@ func newToken(ctx context.Context, auth *signin.Access, district, officer string
 	return token.Secret, err
 }
 
-// sendAs sends a request as an officer.
+// sendAs is like send, but uses the API token of the given officer.
 func (w *client) sendAs(ctx context.Context, district, officer, method, path, body string) error {
 	return w.send(ctx, w.tokens[district+officer], method, path, body)
 }
 
-// send sends a request and reads the whole response. The token is "" for the sign-in page and for the bare handler,
-// which need none. A status other than 2xx is an error, so that a quick refusal is not measured as an answer.
+// send sends an HTTP request to the server, and reads and discards the response. If token is "", the request is not
+// authenticated. A status other than 2xx is an error, so that a quick rejection is not measured as a success.
 func (w *client) send(ctx context.Context, token, method, path, body string) error {
 	req, err := http.NewRequestWithContext(ctx, method, w.url+path, strings.NewReader(body))
 	if err != nil {
@@ -62,23 +64,25 @@ func (w *client) send(ctx context.Context, token, method, path, body string) err
 	defer resp.Body.Close()
 
 	if resp.StatusCode/100 != 2 {
-		text, _ := io.ReadAll(resp.Body) // a partial body will do
+		text, _ := io.ReadAll(resp.Body) // a partial body is enough for the error message
 		return fmt.Errorf("%s %s: %d %s", method, path, resp.StatusCode, text)
 	}
 	_, err = io.Copy(io.Discard, resp.Body)
 	return err
 }
 
-// transition sends a command over HTTP.
+// transition sends cmd to case k through the server's HTTP API. It uses only cmd.Event and cmd.Actor.
 func (w *client) transition(ctx context.Context, k *benchCase, cmd engine.Command) error {
 	path := "/api/v1/cases/" + k.id + "/commands"
 	return w.sendAs(ctx, k.district, cmd.Actor, http.MethodPost, path, `{"event": "`+cmd.Event+`"}`)
 }
 
-// serverProcess is a running `motcua serve`.
+// serverProcess is a child process that runs `motcua serve`.
 type serverProcess struct{ *exec.Cmd }
 
-// start starts `motcua serve` on a database and reads its URL.
+// start runs `motcua serve` as a child process on a free local port, waits until the server prints its URL, and sets
+// w.url. The program parameter is the motcua binary. The db and attachments parameters are passed as the flags of the
+// same names.
 func (w *client) start(ctx context.Context, program, db, attachments string) (*serverProcess, error) {
 	args := []string{"serve", "--json", "--db", db, "--attachments", attachments, "--listen", "127.0.0.1:0"}
 	server := &serverProcess{exec.CommandContext(ctx, program, args...)}
@@ -95,7 +99,8 @@ func (w *client) start(ctx context.Context, program, db, attachments string) (*s
 
 	var started struct{ URL string }
 	if err := json.NewDecoder(stdout).Decode(&started); err != nil {
-		// A server that fails to start closes its output, so its exit status says more than the decoder's EOF.
+		// A server that fails to start closes its output. Report its exit status, which says more than the decoder's
+		// EOF.
 		return nil, fmt.Errorf("%s serve did not start: %w", program, server.stop())
 	}
 	w.url = started.URL

@@ -9,12 +9,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// writeCounter records what a store was asked to write.
+// writeCounter counts the commits and rows that a benchmark writes.
+//
+// It also keeps samples of what the engine writes for a transition. The baseline benchmark, which bypasses the engine,
+// uses them to write rows of the same size.
 type writeCounter struct {
 	mu            sync.Mutex
 	commits, rows int64
-	moved         [2]store.Row // the latest rows with an even and an odd sequence number
-	entry         store.Record // the latest entry of a move
+	moved         [2]store.Row // a benchmark case alternates between two states; this is a recent row for each
+	entry         store.Record // a recent journal entry of a transition
 	entries       average
 }
 
@@ -25,17 +28,20 @@ func (a *average) add(v int) {
 	a.n++
 }
 
-// commit counts a commit, and samples its moves for typicalTransition. The ceiling passes no changes.
+// commit counts one commit that wrote the given number of rows. If the engine made the commit, changes holds what it
+// wrote; otherwise changes is nil. commit keeps samples of those changes, so that the baseline benchmark can imitate
+// them with plain SQL.
 func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.commits++
 	t.rows += rows
 
-	var latest [2]*store.Change // with an even and an odd sequence number
+	var latest [2]*store.Change // a case alternates between two states, so keep the last change for each
 	for i := range changes {
 		change := &changes[i]
-		// Expect is 0 for an opening, and a case without a wake time has no timer left. The ceiling imitates neither.
+		// Sample only the transitions that the benchmark of the bare database imitates. Skip a new case (Expect is 0),
+		// and a case that has no timer left (Wake is zero).
 		isTransitionOfOpenCase := change.Expect != 0 && !change.Row.Wake.IsZero()
 		if !isTransitionOfOpenCase {
 			continue
@@ -46,9 +52,9 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 		}
 	}
 
-	// Keep copies, because a store must not retain the byte slices that are passed to it.
+	// Clone the entry's bytes, because a store must not retain the slices that are passed to it.
 	for i, change := range latest {
-		if change == nil { // this commit has no move of that parity, so the earlier sample stays
+		if change == nil { // keep the earlier sample
 			continue
 		}
 		t.moved[i] = change.Row
@@ -57,7 +63,8 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	}
 }
 
-// reset sets the counts of commits and rows to zero. It keeps the samples for typicalTransition.
+// reset sets the counts of commits and rows to zero, ready for a new measurement. It keeps the samples of the engine's
+// rows, because the baseline benchmark still has to imitate them.
 func (t *writeCounter) reset() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -65,15 +72,18 @@ func (t *writeCounter) reset() {
 	t.rows = 0
 }
 
-// totals returns the commits and rows since the last reset.
+// totals returns the numbers of commits and rows since the last reset.
 func (t *writeCounter) totals() (commits, rows int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.commits, t.rows
 }
 
-// typicalTransition returns the two rows that a moved case alternates between, and an entry, resized to the average since
-// its last successful call. It returns false until both rows have been seen.
+// typicalTransition returns samples of what the engine writes for a transition, so that the benchmark of the bare
+// database can imitate them. A benchmark case alternates between two states, so there are two case rows. The entry is
+// resized to the average size of the sampled entries.
+//
+// ok is false until both rows have been sampled. A successful call starts the sampling afresh.
 func (t *writeCounter) typicalTransition() (rows [2]store.Row, entry store.Record, ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -90,7 +100,7 @@ func (t *writeCounter) typicalTransition() (rows [2]store.Row, entry store.Recor
 	return rows, entry, true
 }
 
-// resize repeats or truncates b to n bytes.
+// resize returns a copy of b that is repeated or truncated to n bytes.
 func resize(b []byte, n int) []byte {
 	out := make([]byte, 0, n+len(b))
 	for len(out) < n {
@@ -99,16 +109,17 @@ func resize(b []byte, n int) []byte {
 	return out[:n]
 }
 
-// countingStore reports the commits of a store to a writeCounter.
+// countingStore wraps a store, and records its commits in a writeCounter.
 type countingStore struct {
 	store.Store
 	counter *writeCounter
-	after   func() // called after each commit
-	// summarised, if set, is called with the summaries that are written. Its calls do not overlap.
+	after   func() // runs after each commit; on SQLite, it measures the write-ahead log
+	// summarised, if set, is called with each batch of case summaries that is written. It is never called concurrently.
 	summarised func([]store.Summary)
 }
 
-// Summarise implements [store.Summaries].
+// Summarise implements [store.Summaries]. It passes the rows to the wrapped store, and then runs two hooks for the
+// benchmark's measurements. The c.after hook runs after every write, and c.summarised, if set, receives the rows.
 func (c *countingStore) Summarise(
 	ctx context.Context, district, reader string, from, to int64, rows []store.Summary,
 ) error {
@@ -123,7 +134,8 @@ func (c *countingStore) Summarise(
 	return err
 }
 
-// Commit implements [store.Committer].
+// Commit implements [store.Committer]. It passes the changes to the wrapped store, runs the c.after hook, and adds the
+// commit and its rows to the counts in c.counter.
 func (c *countingStore) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	out, err := c.Store.Commit(ctx, changes)
 	c.after()
@@ -131,8 +143,9 @@ func (c *countingStore) Commit(ctx context.Context, changes []store.Change) ([]s
 	return out, err
 }
 
-// rowsOf returns the number of rows that a batch writes: the case, entries and private values of each change, and for
-// each district its log position and the instant.
+// rowsOf returns the number of database rows that are written when the changes are committed. Each change writes its
+// case's row, its journal entries and its personal values. Each district adds two rows, for its log position and its
+// latest timestamp.
 func rowsOf(changes []store.Change) (n int64) {
 	districts := map[string]bool{}
 	for i := range changes {
@@ -142,7 +155,7 @@ func rowsOf(changes []store.Change) (n int64) {
 	return n + int64(2*len(districts))
 }
 
-// countingWallStore is a countingStore whose store has a wall clock.
+// countingWallStore is a countingStore that also implements [store.WallClock], for a wrapped store that does so.
 type countingWallStore struct{ *countingStore }
 
 // WallTime implements [store.WallClock].
@@ -155,7 +168,7 @@ func (c countingWallStore) IsElsewhere(ctx context.Context) (bool, error) {
 	return c.Store.(store.WallClock).IsElsewhere(ctx)
 }
 
-// counting returns the countingStore within a result of newCountingStore.
+// counting returns the *countingStore in s, which must have been returned by newCountingStore.
 func counting(s store.Store) *countingStore {
 	if wall, ok := s.(countingWallStore); ok {
 		return wall.countingStore
@@ -163,10 +176,15 @@ func counting(s store.Store) *countingStore {
 	return s.(*countingStore)
 }
 
-// reconnect makes an idle counting store use the connections of another one.
+// reconnect makes s use the database connections of other, so that an engine can get new connections and keep its
+// caches. Both stores must come from newCountingStore, and s must not be in use.
 func reconnect(s, other store.Store) { counting(s).Store = counting(other).Store }
 
-// newCountingStore wraps a store. It calls after at the end of each commit.
+// newCountingStore wraps a store so that its commits are counted in t. The wrapper implements [store.WallClock] if the
+// store does.
+//
+// The after parameter is a hook that runs after each commit. The SQLite benchmark uses it to measure the growth of the
+// write-ahead log.
 func newCountingStore(s store.Store, t *writeCounter, after func()) store.Store {
 	c := &countingStore{Store: s, counter: t, after: after}
 	if _, ok := s.(store.WallClock); ok {

@@ -16,16 +16,18 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// CountryResult is how `motcua serve` starts on a store with many wards and no cases. Each ward is a copy of a sample,
-// with its units, officers, procedures and a calendar of its own.
+// CountryResult says how quickly a newly started `motcua serve` responds when its database has as many districts
+// (wards) as a whole country. Each district is a copy of one sample district, with its own units, officers, procedures
+// and calendar. There are no cases.
 type CountryResult struct {
 	Store string `json:"store"`
 	Wards int    `json:"wards"`
-	// Requests are made in order, as soon as the server listens.
+	// Requests lists the requests in the order in which they were sent, starting as soon as the server listened.
 	Requests []FirstRequest `json:"requests"`
 }
 
-// FirstRequest is the time that a clerk's request takes on a new server, and when it is made again.
+// FirstRequest holds the response times of one path on a newly started server, in milliseconds. First is for the first
+// request, and Again is for an immediate repeat.
 type FirstRequest struct {
 	Path  string  `json:"path"`
 	First float64 `json:"first_ms"`
@@ -34,19 +36,20 @@ type FirstRequest struct {
 	Peak *int64 `json:"peak_bytes"`
 }
 
-// The sample that each ward copies, and a clerk of it.
+// The sample district that the benchmark copies, and the officer in it who sends the requests.
 const (
 	sampleWard  = "phuong-hoan-kiem"
 	sampleClerk = "diep"
 )
 
-// countryPaths are a clerk's requests. From /procedures on they are about all wards.
+// countryPaths lists the paths that measureCountry requests. The last three show data from all districts.
 var countryPaths = []string{
 	"/api/v1/districts", "/sign-in", "/", "/cases?q=nguyen",
 	"/procedures", "/coverage", "/api/v1/coverage",
 }
 
-// measureCountry loads wards, starts the server on them, and times a clerk's first requests.
+// measureCountry measures how quickly a newly started server responds when it has very many districts. It creates
+// opts.Wards districts, starts `motcua serve`, and times one officer's first request for each of countryPaths.
 func measureCountry(ctx context.Context, opts Options, db database, steps *progress) (result CountryResult, err error) {
 	result = CountryResult{Store: db.name(), Wards: opts.Wards}
 	token, err := loadCountry(ctx, db, opts.Wards, steps)
@@ -81,7 +84,8 @@ func measureCountry(ctx context.Context, opts Options, db database, steps *progr
 	return result, nil
 }
 
-// timeFirstRequest requests a path twice, and times both. The sign-in page is requested without the token.
+// timeFirstRequest sends the same GET request twice, and returns both response times. The sign-in page is requested
+// without the token, as a user who has not signed in would request it.
 func (w *client) timeFirstRequest(ctx context.Context, token, path string) (FirstRequest, error) {
 	if path == "/sign-in" {
 		token = ""
@@ -98,7 +102,8 @@ func (w *client) timeFirstRequest(ctx context.Context, token, path string) (Firs
 	return request, nil
 }
 
-// loadCountry loads copies of the sample ward, and returns the token of a clerk of the first.
+// loadCountry fills db with copies of a sample district. The wards parameter is the number of copies. It returns an API
+// token for an officer of the first copy.
 func loadCountry(ctx context.Context, db database, wards int, steps *progress) (token string, err error) {
 	sample, err := procedures.District(sampleWard)
 	if err != nil {
@@ -120,7 +125,7 @@ func loadCountry(ctx context.Context, db database, wards int, steps *progress) (
 		return "", err
 	}
 
-	// No province has all the wards of a country, so the copies are in none.
+	// Remove the sample's province, because no real province contains all the districts of a country.
 	independent := strings.Replace(string(sample), "province: "+procedures.CityOffices+"\n", "", 1)
 	name := func(i int) string { return fmt.Sprintf("ward-%04d", i) }
 	for i := range wards {

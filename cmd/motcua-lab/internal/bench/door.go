@@ -9,24 +9,30 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// TransitionRatio is the rate of moves over HTTP, relative to that through the library in the same round: the median,
-// lowest and highest of the rounds. The callers share the machine with the server and the database. Each rate
-// includes the time for the summaries of its moves.
+// TransitionRatio compares the throughput of transitions over HTTP with that of direct calls to the Go library. Ratio
+// is the median of the HTTP rate divided by the library's rate, over several rounds. Lowest and Highest give the range.
+//
+// Each rate includes the time to update the cached case summaries. The callers, the server and the database share one
+// machine.
 type TransitionRatio struct {
 	Callers int     `json:"callers"`
 	Ratio   float64 `json:"ratio"`
 	Lowest  float64 `json:"ratio_lowest"`
 	Highest float64 `json:"ratio_highest"`
-	// Ceiling is the median ratio of a bare handler, which only calls the library. It runs in the process of
-	// the callers, and has no token to check, no document to build and no log to write.
+	// Ceiling is the same ratio for a minimal HTTP handler that only calls the library, and so shows the cost of HTTP
+	// itself. That handler runs in the callers' process. It checks no token, builds no response and writes no log.
 	Ceiling float64 `json:"ratio_ceiling"`
 }
 
-// servedCases returns the cases that only the server moves. The library moves those before them.
+// servedCases returns the second half of the fixture's cases, which is reserved for transitions through `motcua serve`.
+// Direct calls to the library use the first half.
 func (c *fixture) servedCases() []benchCase { return c.cases[len(c.cases)/2:] }
 
-// compareTransitions measures moves through the library, a bare handler and the server, in turns. A node is faster
-// with a case that it wrote last, so the server has its own cases, and has moved all of them before.
+// compareTransitions measures the throughput of transitions by three routes: direct calls to the Go library, a minimal
+// HTTP handler, and `motcua serve`. It adds the results to s.
+//
+// An engine caches the cases that it has written, and the server has its own engine. For a fair comparison, the server
+// therefore gets its own cases, and warms its cache with one transition on each.
 func (s *ServerResult) compareTransitions(
 	ctx context.Context, opts Options, fix *fixture, web *client, steps *progress,
 ) error {
@@ -35,7 +41,7 @@ func (s *ServerResult) compareTransitions(
 	if err := inParallel(len(served), func(i int) error { return served[i].transition(ctx, web.transition) }); err != nil {
 		return err
 	}
-	// Write the summaries of those moves now, so that no round pays for them.
+	// Finish the background work for those transitions, so that the first round does not pay for it.
 	if err := fix.engine.RunOnce(ctx); err != nil {
 		return err
 	}
@@ -52,7 +58,7 @@ func (s *ServerResult) compareTransitions(
 		var ways [len(transitions)]contender
 		for round := range opts.Rounds {
 			for i := range ways {
-				next := (i + round) % len(ways) // the order rotates from round to round
+				next := (i + round) % len(ways) // rotate the order in each round
 				measured, err := runLoad(ctx, callers, opts.Time/4, opts.Time, transitions[next])
 				if err != nil {
 					return err
@@ -71,7 +77,8 @@ func (s *ServerResult) compareTransitions(
 	return nil
 }
 
-// addTransitions records the speed of moves through the library, the bare handler and the server.
+// addTransitions adds to s the speed of transitions for one number of concurrent callers. The three rows are the
+// results for direct calls to the library, for a minimal HTTP handler, and for `motcua serve`.
 func (s *ServerResult) addTransitions(callers int, library, bare, server Row) {
 	latency := func(over string, row Row) Latency {
 		return Latency{Question: "transition", Over: over, Callers: callers, PerSecond: row.PerSecond, P50: row.P50, P99: row.P99}
@@ -87,7 +94,8 @@ func (s *ServerResult) addTransitions(callers int, library, bare, server Row) {
 	})
 }
 
-// serveBare starts the bare handler, and returns a mover that calls it.
+// serveBare starts a minimal HTTP server that only passes commands to eng, as a baseline for the cost of HTTP itself.
+// It returns a function that sends a command to that server, and a function that stops the server.
 func serveBare(eng *engine.Engine, caller *http.Client) (transition mover, stop func()) {
 	// The whole command is in the path: /district/case/event/actor.
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -18,8 +18,9 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// procedureFile is a procedure in which a case can alternate between two states for ever. Like real ones, it has a
-// timer, a limit for each visit, and a guard on its data.
+// procedureFile is the procedure that the benchmarks run. A case can alternate between the states "check" and "supply"
+// for ever. To be realistic, the procedure has a case timer, a time limit for each step, and a condition on the case's
+// data.
 //
 //i18n:keep sample
 const procedureFile = `language: 1
@@ -50,7 +51,7 @@ states:
   done: {title: Xong | Done, outcome: done}
 `
 
-// districtFile is the template of every district. NAME stands for its name.
+// districtFile is the template for the benchmarks' districts. loadDistrict replaces NAME with the district's name.
 //
 //i18n:keep sample
 const districtFile = `language: 1
@@ -63,18 +64,19 @@ roles: {desk: [desk], checker: [office]}
 procedures: {bench: {version: 1}}
 `
 
-// weekdaysDistrictFile is for cases that need due dates on the real clock, as those do whose rows the ceiling imitates.
-// The national calendar ends within a few years, and gives none after that.
+// weekdaysDistrictFile is districtFile with a calendar that lasts until 2100. Use it for cases that must have due dates
+// on the real clock. The Vietnamese calendar ends within a few years, and cases get no due dates after that.
 var weekdaysDistrictFile = strings.Replace(districtFile, "calendar: vietnam", "calendar: weekdays", 1)
 
-// loadDistrict loads a district from districtFile, or from a variant of it.
+// loadDistrict creates or updates the named district. The template is districtFile or a variant of it.
 func loadDistrict(ctx context.Context, e *engine.Engine, name, template string) error {
 	file := source.File{Name: name + ".yaml", Text: []byte(strings.Replace(template, "NAME", name, 1))}
 	_, err := admin.For(e.Operator()).LoadDistricts(ctx, []source.File{file}, admin.LoadOptions{})
 	return err
 }
 
-// opening opens a case of the procedure above, or of a variant of it.
+// opening returns the command that opens a benchmark case. The named procedure must be procedureFile or a variant of
+// it.
 func opening(procedure string) engine.Opening {
 	return engine.Opening{
 		Procedure: procedure,
@@ -82,25 +84,27 @@ func opening(procedure string) engine.Opening {
 	}
 }
 
-// fixture holds the districts and cases of a load. One engine serves all rounds, so its cache is warm, as on a busy
-// node.
+// fixture holds the engine, the districts and the open cases that a throughput benchmark works on. All rounds of the
+// benchmark share the engine, so its cache stays warm, as on a busy server.
 type fixture struct {
 	db        database
 	engine    *engine.Engine
-	store     store.Store // the engine's store, reconnected for each round
+	store     store.Store // the engine's store; it gets new connections for each round
 	districts []string
 	cases     []benchCase
 }
 
-// benchCase is a case that goes back and forth. Only the holder of mu moves it.
+// benchCase is a case that a benchmark moves back and forth between two states. If goroutines share the case, they must
+// hold mu to move it.
 type benchCase struct {
 	mu        sync.Mutex
 	district  string
 	id        string
-	isWaiting bool // in the state supply
+	isWaiting bool // whether the case is in the state "supply" rather than "check"
 }
 
-// openEngine opens an engine on a new connection to the database. If now is not nil, it replaces the real clock.
+// openEngine opens an engine for the benchmark procedure, with new connections to the database p. The caller must close
+// the returned store. If now is not nil, the engine uses it instead of the real clock.
 func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.Engine, store.Store, error) {
 	s, err := p.open(ctx)
 	if err != nil {
@@ -112,7 +116,7 @@ func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.
 		Builtins:   engine.AllBuiltins(),
 	}
 	if now != nil {
-		c.Skew = -1 // the database's clock is not compared with ours
+		c.Skew = -1 // turn off the check that the clock agrees with the database's clock
 	}
 	e, err := engine.Open(ctx, c)
 	if err != nil {
@@ -121,13 +125,16 @@ func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.
 	return e, s, err
 }
 
-// newFixture loads districts and opens cases in them, round-robin.
+// newFixture prepares a throughput benchmark. It creates the given number of districts, spreads opts.Cases open cases
+// evenly over them, and runs some transitions as a warm-up.
+//
+// The fixture's store is closed on return. Call reconnect before using the fixture's engine.
 func newFixture(ctx context.Context, opts Options, db database, districts int) (*fixture, error) {
 	eng, st, err := openEngine(ctx, db, nil)
 	if err != nil {
 		return nil, err
 	}
-	defer st.Close() // each round reconnects the store
+	defer st.Close()
 
 	fix := &fixture{db: db, engine: eng, store: st, cases: make([]benchCase, opts.Cases)}
 	for i := range districts {
@@ -145,8 +152,8 @@ func newFixture(ctx context.Context, opts Options, db database, districts int) (
 		return nil, err
 	}
 
-	// The ceiling runs first, and takes its rows and their sizes from earlier moves of the engine; see typicalTransition.
-	// As many moves as there are cases give it a fair sample, and the many callers merely get that done sooner.
+	// Make about one transition per case. This also provides sample rows for the baseline benchmark, which runs before
+	// the engine's benchmark and imitates the engine's rows. Using 256 callers only saves time.
 	for moved := 0; moved < len(fix.cases); {
 		load, err := runLoad(ctx, 256, 0, opts.Time, moveRandomCase(ctx, fix.cases, direct(eng)))
 		if err != nil {
@@ -159,7 +166,8 @@ func newFixture(ctx context.Context, opts Options, db database, districts int) (
 
 const entriesPerPastCase = 20
 
-// writeHistory runs cases to their end until the journals have at least the given number of entries.
+// writeHistory adds at least the given number of journal entries, spread over the fixture's districts. It opens new
+// cases and runs each to its end, which takes entriesPerPastCase entries.
 func (c *fixture) writeHistory(ctx context.Context, e *engine.Engine, entries int) error {
 	return inParallel((entries+entriesPerPastCase-1)/entriesPerPastCase, func(i int) error {
 		k := benchCase{district: c.districts[i%len(c.districts)]}
@@ -182,8 +190,8 @@ func (c *fixture) openCases(ctx context.Context, e *engine.Engine) error {
 	})
 }
 
-// inParallel calls do for 0 to n-1, up to 256 at a time. After a failure it starts no more calls, waits for the
-// calls that are under way, and returns the errors joined.
+// inParallel calls do for each index from 0 to n-1, with up to 256 calls at a time. After a call fails, it starts no
+// more calls, waits for those in progress, and returns all their errors joined.
 func inParallel(n int, do func(i int) error) error {
 	group, failed := errgroup.WithContext(context.Background())
 	group.SetLimit(256)
@@ -202,8 +210,11 @@ func inParallel(n int, do func(i int) error) error {
 	return errors.Join(errs...)
 }
 
-// run measures the engine for one round. It uses new connections, because PostgreSQL counts a session's work at its
-// end.
+// run measures how many transitions per second the engine makes for the given number of concurrent callers. The two
+// durations are the lengths of the warm-up and of the measurement.
+//
+// Each run uses new connections and closes them afterwards, because PostgreSQL's statistics may omit the work of open
+// connections.
 func (c *fixture) run(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
 	st, err := c.db.open(ctx)
 	if err != nil {
@@ -215,7 +226,11 @@ func (c *fixture) run(ctx context.Context, callers int, warm, measured time.Dura
 	return runLoad(ctx, callers, warm, measured, moveRandomCase(ctx, c.cases, direct(c.engine)))
 }
 
-// summarise has the summaries of the cases that were moved written, and counts them. Like run, it uses new connections.
+// summarise makes the engine update all outdated case summaries (cached rows for lists and reports). It returns the
+// number of summaries written and the time taken.
+//
+// It uses new connections and closes them afterwards. The caller can then read the cost from PostgreSQL's statistics,
+// which may omit the work of open connections.
 func (c *fixture) summarise(ctx context.Context) (l sample, err error) {
 	s, err := c.db.open(ctx)
 	if err != nil {
@@ -228,17 +243,19 @@ func (c *fixture) summarise(ctx context.Context) (l sample, err error) {
 	return l, err
 }
 
-// catchUp writes the summaries that moves have left to do, and returns how long that took. A running engine puts them
-// off for longer than a round lasts, so a rate without this time could not be sustained.
+// catchUp runs the engine's pending background work, which updates the cached summaries of changed cases, and returns
+// the time taken. A running engine postpones this work for longer than a measurement lasts. Benchmarks must add the
+// time, or they would report a rate that cannot be sustained.
 func catchUp(ctx context.Context, eng *engine.Engine) (time.Duration, error) {
 	began := time.Now()
 	err := eng.RunOnce(ctx)
 	return time.Since(began), err
 }
 
-// mover sends a command, directly or over HTTP.
+// mover sends a command to a benchmark case, either by calling the engine directly or over HTTP.
 type mover func(context.Context, *benchCase, engine.Command) error
 
+// direct returns a mover that calls e directly, without HTTP.
 func direct(e *engine.Engine) mover {
 	return func(ctx context.Context, k *benchCase, cmd engine.Command) error {
 		_, err := e.Operator().InDistrict(k.district).Do(ctx, k.id, cmd)
@@ -246,7 +263,8 @@ func direct(e *engine.Engine) mover {
 	}
 }
 
-// moveRandomCase returns an action that moves a random case that no other caller is moving.
+// moveRandomCase returns a function for [runLoad] to call repeatedly. Each call makes one transition on a random case
+// that no other goroutine is using. The do parameter sends the command, either directly to the engine or over HTTP.
 func moveRandomCase(ctx context.Context, cases []benchCase, do mover) func(int) error {
 	return func(int) error {
 		k := &cases[rand.IntN(len(cases))]
@@ -264,7 +282,8 @@ func (k *benchCase) open(ctx context.Context, e *engine.Engine) error {
 	return err
 }
 
-// transition moves the case to the other of its two states.
+// transition makes one transition on the case, and sends the command with the given function. The case alternates
+// between the states "check" and "supply", so a benchmark can call transition any number of times.
 func (k *benchCase) transition(ctx context.Context, do mover) error {
 	event, actor := "ask", "binh"
 	if k.isWaiting {

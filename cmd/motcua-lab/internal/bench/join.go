@@ -9,13 +9,16 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The statements of the program whose rows commit with its moves.
+// SQL for a pretend application that inserts a row of its own in each transition's transaction.
 const (
 	sqlOwnTable = `create table if not exists bench_payment (case_id text not null, event text not null)`
 	sqlOwnRow   = `insert into bench_payment values ($1, $2)`
 )
 
-// canJoin reports whether a database can run Command.InTx, which Citus cannot. It leaves any other failure to runInTx.
+// canJoin reports whether the database supports Command.InTx, which runs an application's SQL in a command's
+// transaction. The benchmark of that feature is skipped if the result is false, as it is on Citus.
+//
+// If the database cannot be opened, canJoin returns true, so that the benchmark runs and reports the error.
 func canJoin(ctx context.Context, p database) bool {
 	s, pool, err := p.openWithProgram(ctx)
 	if err != nil {
@@ -26,8 +29,8 @@ func canJoin(ctx context.Context, p database) bool {
 	return counting(s).CheckJoin() == nil
 }
 
-// runInTx measures the engine for one round, as it is used by a program with tables of its own: each move also inserts
-// a row of that program, in the move's transaction.
+// runInTx is like [fixture.run], but each transition also inserts a row into an application's own table, in the same
+// transaction. It measures the engine's throughput for a program that uses Command.InTx.
 func (c *fixture) runInTx(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
 	st, pool, err := c.db.openWithProgram(ctx)
 	if err != nil {
@@ -47,7 +50,7 @@ func (c *fixture) runInTx(ctx context.Context, callers int, warm, measured time.
 		return direct(c.engine)(ctx, k, cmd)
 	}
 
-	// The fixture's engine serves every round, and gets the connections of this one.
+	// Give the fixture's long-lived engine the connections that were just opened.
 	reconnect(c.store, st)
 	return runLoad(ctx, callers, warm, measured, moveRandomCase(ctx, c.cases, transitionInTx))
 }
@@ -55,7 +58,8 @@ func (c *fixture) runInTx(ctx context.Context, callers int, warm, measured time.
 // CheckJoin implements [store.Joiner].
 func (c *countingStore) CheckJoin() error { return c.Store.(store.Joiner).CheckJoin() }
 
-// CommitWith implements [store.Joiner].
+// CommitWith implements [store.Joiner]. It passes the change to the wrapped store, runs the c.after hook, and adds the
+// commit and its rows to the counts in c.counter.
 func (c *countingStore) CommitWith(
 	ctx context.Context, change store.Change, first func(context.Context, *sql.Tx) error,
 ) (store.Outcome, error) {

@@ -12,23 +12,25 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// LifeResult is the cost of a case in the sample city, from its opening to its result, waiting included.
+// LifeResult is the average cost of one case over its whole life, from opening to result, including the background work
+// while it waits.
 //
-// The earlier weeks fill the city with open cases of every age. The last week is measured, with the background work
-// done every quarter of an hour, day and night. Its costs are divided by the cases that it opened. They exclude the
-// statements of the virtual clock, of polling and of the simulator, and nobody reads a page.
+// The benchmark simulates a sample city for several weeks. The earlier weeks fill the city with open cases of every
+// age. Only the last week is measured, and its costs are divided by the number of cases opened in it. Background work
+// runs every 15 minutes, day and night. The costs exclude SQL for the virtual clock, for polling and for the simulator,
+// and nobody views a page.
 type LifeResult struct {
 	Opened int `json:"opened"`
 	// Open is the average number of open cases.
 	Open float64 `json:"open"`
-	// Renewals is how many summaries were written for each open case and day, beside those for new entries.
+	// Renewals is how often per day an open case's cached summary was rewritten although the case had no new entry.
 	Renewals float64 `json:"renewals"`
-	// CPU, Statements and WAL are costs per case. CPU includes the server's if it runs on this machine. It is an
-	// upper bound, because it also includes what the simulator computes.
+	// CPU, Statements and WAL (bytes of write-ahead log) are costs per case. CPU includes the database server if that
+	// runs on this machine. It is an upper bound, because it also includes the simulator.
 	CPU        float64 `json:"cpu_ms"`
 	Statements float64 `json:"statements"`
 	WAL        float64 `json:"wal_bytes"`
-	// Audit is that of the whole city afterwards.
+	// Audit is the cost of auditing the whole city after the simulation.
 	Audit AuditRow `json:"audit"`
 }
 
@@ -38,7 +40,8 @@ const (
 	day             = 24 * time.Hour
 )
 
-// life measures the last week of a city.
+// life holds the state of the benchmark that produces a [LifeResult]. The benchmark simulates a city for several weeks,
+// and measures the costs of the last week.
 type life struct {
 	db    *postgresDB
 	store store.Store
@@ -46,16 +49,17 @@ type life struct {
 
 	overhead overhead
 
-	next   time.Time // the next quarter of an hour
-	before *costs    // nil until the week begins
+	next   time.Time // when background work next runs, in simulated time
+	before *costs    // the counters at the start of the last week; nil until then
 
-	seqs             map[uuid.UUID]int64 // of the last summary of each case
+	seqs             map[uuid.UUID]int64 // the Seq of each case's latest summary
 	open             map[uuid.UUID]bool
 	opened, renewals int
 	days, caseDays   float64
 }
 
-// measureLife simulates the sample city on PostgreSQL, audits it, and sets report.Life.
+// measureLife measures the average cost of a case over its whole life, and sets report.Life. It simulates a sample city
+// on PostgreSQL for opts.Life weeks, and then times an audit of the result.
 func measureLife(ctx context.Context, opts Options, report *Report) error {
 	db, err := openDatabase(ctx, "postgres", opts)
 	if err != nil {
@@ -81,7 +85,9 @@ func measureLife(ctx context.Context, opts Options, report *Report) error {
 	return err
 }
 
-// run simulates the city, and returns the costs of its last week.
+// run simulates a sample city for opts.Life weeks, and measures the last week. It divides that week's costs by the
+// number of cases opened in the week. Database calls that are unrelated to cases, such as polling, are excluded. The
+// caller must fill in the result's Audit field.
 func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 	files, err := city.SampleDistricts(sampleDistricts)
 	if err != nil {
@@ -103,12 +109,13 @@ func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 	if err != nil {
 		return nil, errors.Join(err, l.store.Close())
 	}
-	l.town.Store = simulatorStore{l.store, &l.overhead} // the engine keeps the store that it was opened with
+	l.town.Store = simulatorStore{l.store, &l.overhead} // affects only the simulator; the engine keeps its own store
 
-	// passQuarters starts a week before the end, and sets l.before on its first quarter.
+	// Make passQuarters start one week before the end. It then begins the measurement and sets l.before.
 	l.next = l.town.End().Add(-7 * day)
 
-	// The store is closed before the counters are read, because PostgreSQL may not count an open session's latest work.
+	// Close the store before reading the counters, because PostgreSQL may not have counted an open session's latest
+	// work.
 	_, runErr := l.town.Run(ctx)
 	if err := errors.Join(runErr, l.store.Close()); err != nil {
 		return nil, err
@@ -135,7 +142,11 @@ func (l *life) run(ctx context.Context, opts Options) (*LifeResult, error) {
 	}, nil
 }
 
-// passQuarters does the background work of each quarter of an hour of the last week that lies before an event.
+// passQuarters imitates a running server by doing the engine's background work every 15 minutes of simulated time. The
+// simulator calls it before each event, with that event's time, and passQuarters catches up to that time.
+//
+// Only the last week of the simulation is measured, so passQuarters does nothing before then. On its first step, it
+// starts the measurement. On every step, it also samples the number of open cases.
 func (l *life) passQuarters(ctx context.Context, event time.Time) error {
 	for ; l.next.Before(event); l.next = l.next.Add(quarter) {
 		err := errors.Join(l.town.Engine.Advance(ctx, l.next), l.town.Engine.RunOnce(ctx))
@@ -154,8 +165,8 @@ func (l *life) passQuarters(ctx context.Context, event time.Time) error {
 	return nil
 }
 
-// begin begins the measurement. It closes the store's connections before it reads the counters, because PostgreSQL may
-// not count an open session's latest work, and then opens new ones.
+// begin starts the measurement by saving the database's cost counters in l.before. It closes the store's connections
+// first and reopens them afterwards, because PostgreSQL may not have counted an open session's latest work.
 func (l *life) begin(ctx context.Context) error {
 	if err := errors.Join(l.store.Close(), l.db.vacuum(ctx)); err != nil {
 		return err
@@ -167,7 +178,7 @@ func (l *life) begin(ctx context.Context) error {
 	}
 	l.before = &before
 	l.overhead.begin()
-	// count has also run during the earlier weeks. Its totals start again, but it must still know the existing cases.
+	// Discard the totals of the earlier weeks. Keep l.seqs and l.open, which describe the existing cases.
 	l.opened = 0
 	l.renewals = 0
 
@@ -179,13 +190,15 @@ func (l *life) begin(ctx context.Context) error {
 	return nil
 }
 
-// count counts the summaries that are written.
+// count updates the benchmark's statistics whenever the engine writes case summaries (cached rows, one per case). A
+// case's first summary counts as an opened case. A summary that is rewritten although the case has no new journal entry
+// counts as a renewal. count also tracks which cases are open.
 func (l *life) count(rows []store.Summary) {
 	for _, summary := range rows {
 		switch l.seqs[summary.Case] {
 		case summary.Seq: // the case has no new entry
 			l.renewals++
-		case 0: // its first summary
+		case 0: // the case's first summary
 			l.opened++
 		}
 		l.seqs[summary.Case] = summary.Seq

@@ -9,26 +9,26 @@ import (
 	"time"
 )
 
-// sample is the measurement of one contender in one round.
+// sample is the result of one timed run of a load, such as the engine making transitions for a second.
 type sample struct {
-	measured  int           // transitions acknowledged during the measurement
-	duration  time.Duration // of the measurement
-	total     int           // transitions including the warm-up
-	catchUp   time.Duration // spent afterwards on the summaries of all those transitions
+	measured  int           // operations completed during the measurement
+	duration  time.Duration // length of the measurement
+	total     int           // all completed operations, including the warm-up
+	catchUp   time.Duration // time spent afterwards on background work for all those operations
 	latencies []time.Duration
 	costs
 }
 
-// costs are what some work has cost. Each is 0 if the store does not report it.
+// costs holds the resources that some work has used. A field is 0 if the store does not report it.
 type costs struct {
 	commits, statements int64
-	rows                int64 // inserted or updated
-	updates, hotUpdates int64 // of cases
-	wal                 int64 // bytes
+	rows                int64 // rows inserted or updated
+	updates, hotUpdates int64 // updates of case rows, and those among them that wrote to no index
+	wal                 int64 // bytes of write-ahead log
 	cpu                 time.Duration
 }
 
-// minus returns the costs without a part of them, such as an earlier reading of the same counters.
+// minus returns c - b, field by field.
 func (c costs) minus(b costs) costs {
 	return costs{
 		c.commits - b.commits, c.statements - b.statements, c.rows - b.rows,
@@ -36,7 +36,9 @@ func (c costs) minus(b costs) costs {
 	}
 }
 
-// rate returns the actions per second. The measured ones bear their share of the time for summaries.
+// rate returns the number of operations per second. The time includes the measured operations' share of l.catchUp, the
+// background work that ran afterwards. For example, if 80 of 100 operations were measured, 80% of l.catchUp is added to
+// l.duration.
 func (l *sample) rate() float64 {
 	seconds := l.duration.Seconds()
 	if l.catchUp > 0 {
@@ -45,7 +47,8 @@ func (l *sample) rate() float64 {
 	return float64(l.measured) / seconds
 }
 
-// quantile returns a percentile of the latencies, by nearest rank, in milliseconds.
+// quantile returns the pth percentile of the latencies in milliseconds, by the nearest-rank method, or 0 if there are
+// no latencies. It sorts l.latencies.
 func (l *sample) quantile(p int) float64 {
 	if len(l.latencies) == 0 {
 		return 0
@@ -54,9 +57,14 @@ func (l *sample) quantile(p int) float64 {
 	return l.latencies[max(0, (p*len(l.latencies)+99)/100-1)].Seconds() * 1000
 }
 
-// runLoad has callers act in a closed loop: for warm, and then for measured. The warm-up is extended until every caller
-// has acted, and the measurement until an action has completed in it. An action's error or the end of ctx stops both.
-// An action's error is returned, but the end of ctx is an error of its own only if nothing has been measured by then.
+// runLoad measures the throughput and latency of the act function. It starts the given number of goroutines, called
+// callers. Each calls act repeatedly, and passes its own index.
+//
+// The two durations are the lengths of the warm-up and of the measurement. The warm-up is extended until every caller
+// has completed a call. The measurement is extended until at least one call has completed.
+//
+// If act fails, runLoad stops and returns the error. If ctx ends, runLoad stops early, and returns the context's error
+// if nothing has been measured yet.
 func runLoad(
 	ctx context.Context, callers int, warm, measured time.Duration, act func(caller int) error,
 ) (sample, error) {
@@ -85,14 +93,15 @@ func runLoad(
 		})
 	}
 
-	// A caller's first action can be much slower than the rest, as when it must connect, so the warm-up waits for it.
+	// Wait for every caller's first call, which can be much slower than the rest because it may have to connect.
 	sleep(ctx, warm)
 	awaitCount(ctx, &load.warmedCallers, int64(callers))
 
 	load.isMeasuring.Store(true)
 	began := time.Now()
 	sleep(ctx, measured)
-	// An action may outlast the whole measurement. Without this wait there would be no latency, and a rate of 0.
+	// Wait for at least one call, which may take longer than the whole measurement. Otherwise the rate would be 0 and
+	// there would be no latency.
 	awaitCount(ctx, &load.measuredActions, 1)
 	result.duration = time.Since(began)
 	load.isMeasuring.Store(false)
@@ -104,19 +113,21 @@ func runLoad(
 	}
 	result.measured = len(result.latencies)
 	if result.measured == 0 {
-		return sample{}, context.Cause(ctx) // ctx was cancelled from outside before any action was measured
+		return sample{}, context.Cause(ctx) // ctx ended before any call was measured
 	}
 	return result, nil
 }
 
-// loadState is what the callers of a load share with runLoad.
+// loadState is the state that runLoad shares with the goroutines that generate the load.
 type loadState struct {
 	isMeasuring     atomic.Bool
-	warmedCallers   atomic.Int64 // those that have completed an action
+	warmedCallers   atomic.Int64 // the number of goroutines that have completed at least one call
 	measuredActions atomic.Int64
 }
 
-// runCaller acts until ctx ends or an action fails. In both cases it returns the caller's total and latencies.
+// runCaller is one goroutine of a load test. It calls act repeatedly until ctx ends or act fails. It returns the number
+// of completed calls, and the latencies of those that ended while s.isMeasuring was set. That result is valid even if
+// there is an error.
 func (s *loadState) runCaller(ctx context.Context, caller int, act func(caller int) error) (own sample, err error) {
 	for ctx.Err() == nil {
 		began := time.Now()
@@ -128,7 +139,8 @@ func (s *loadState) runCaller(ctx context.Context, caller int, act func(caller i
 		if own.total == 1 {
 			s.warmedCallers.Add(1)
 		}
-		if s.isMeasuring.Load() { // an action counts when it ends, so the two edges cancel out
+		// Count a call when it ends, so that partial calls at the start and the end of the measurement cancel out.
+		if s.isMeasuring.Load() {
 			own.latencies = append(own.latencies, time.Since(began))
 			s.measuredActions.Add(1)
 		}
@@ -136,7 +148,7 @@ func (s *loadState) runCaller(ctx context.Context, caller int, act func(caller i
 	return own, nil
 }
 
-// awaitCount polls until a counter has reached least, or ctx has ended.
+// awaitCount blocks until counter is greater than or equal to least, or until ctx ends.
 func awaitCount(ctx context.Context, counter *atomic.Int64, least int64) {
 	for ctx.Err() == nil && counter.Load() < least {
 		sleep(ctx, time.Millisecond)

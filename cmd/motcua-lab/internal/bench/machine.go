@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Machine describes the machine that was measured.
+// Machine describes the hardware and software on which the benchmarks ran.
 type Machine struct {
 	CPU    string   `json:"cpu"`
 	Cores  int      `json:"cores"`
@@ -27,7 +27,8 @@ func thisMachine() Machine {
 	}
 }
 
-// resetPeakMemory resets Linux's record of this process's peak memory.
+// resetPeakMemory resets Linux's record of this process's peak memory, which peakMemory reads. On other systems it does
+// nothing.
 func resetPeakMemory() { _ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) }
 
 // peakMemory returns the peak resident memory of a process in bytes, or nil if the system does not report it.
@@ -40,7 +41,8 @@ func peakMemory(pid int) *int64 {
 	return new(kib * 1024)
 }
 
-// procField returns the first value of a field in a "name: value" file of /proc, or "" if there is none.
+// procField returns the value of the first "field: value" line in a file such as /proc/cpuinfo. It returns "" if there
+// is no such line, or if the file cannot be read.
 func procField(file, field string) string {
 	b, _ := os.ReadFile(file)
 	for line := range strings.Lines(string(b)) {
@@ -51,7 +53,7 @@ func procField(file, field string) string {
 	return ""
 }
 
-// ownCPU returns the CPU time of this process.
+// ownCPU returns the user and system CPU time that this process has used so far, or 0 if that cannot be read.
 func ownCPU() time.Duration {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
@@ -63,8 +65,9 @@ func ownCPU() time.Duration {
 // ticksPerSecond is the unit of CPU times in /proc.
 const ticksPerSecond = 100
 
-// serverCPU returns the CPU time of the PostgreSQL server that a session's process belongs to: the postmaster and its
-// running and ended children. It returns 0 if /proc does not show that server.
+// serverCPU returns the total CPU time that a local PostgreSQL server has used: its main process (the postmaster) and
+// all its children, running or ended. The session parameter is the process ID of any of the server's sessions. The
+// result is 0 if the server is not found in /proc.
 func serverCPU(session int) time.Duration {
 	postmaster, _ := readProcess(session)
 	if name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", postmaster)); string(name) != "postgres\n" {
@@ -79,7 +82,7 @@ func serverCPU(session int) time.Duration {
 			continue // not a process: the pattern tests only the first character of the name
 		}
 
-		// The time of a child that has ended is added to its parent's, so the postmaster accounts for past sessions.
+		// Linux adds an ended child's time to its parent, so the postmaster's figure covers past sessions.
 		parent, used := readProcess(pid)
 		if pid == postmaster {
 			ticks += used.own + used.ended
@@ -90,16 +93,17 @@ func serverCPU(session int) time.Duration {
 	return time.Duration(ticks) * time.Second / ticksPerSecond
 }
 
-// cpuTicks is the CPU time of a process, and of its ended children.
+// cpuTicks holds the CPU time of a process and of its ended children, in the clock ticks that /proc uses.
 type cpuTicks struct{ own, ended int64 }
 
-// readProcess returns the parent and CPU time of a process, or zeros if there is no such process.
+// readProcess returns the parent's process ID and the CPU time of process pid, from /proc. It returns zeros if the
+// process cannot be read.
 func readProcess(pid int) (parent int, u cpuTicks) {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return 0, u
 	}
-	_, rest, _ := strings.Cut(string(b), ") ") // the name may contain spaces
+	_, rest, _ := strings.Cut(string(b), ") ") // skip the command name, which may contain spaces
 	f := strings.Fields(rest)
 	if len(f) < 15 {
 		return 0, u

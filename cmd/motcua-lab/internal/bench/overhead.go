@@ -11,19 +11,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// overhead records the calls to a store that no case causes: those of the virtual clock, of polling and of the
-// simulator. PostgreSQL counts only the work of a whole database, so these calls are repeated alone afterwards, and
-// what they cost then is subtracted.
+// overhead records the store calls that a benchmark must exclude from the cost of a case: calls for the virtual clock,
+// for polling and for the simulator. PostgreSQL reports only the total work of a database. The benchmark therefore
+// replays these calls on their own afterwards, and subtracts their cost.
 type overhead struct {
 	mu          sync.Mutex
 	isRecording bool
 	calls       []storeCall
 }
 
-// storeCall repeats a call on a store.
+// storeCall is a recorded call to a store, which can be replayed on another store.
 type storeCall func(context.Context, store.Store) error
 
-// begin starts the recording.
+// begin starts recording the store calls whose cost must be subtracted from a measurement. Call it when that
+// measurement starts; earlier calls are ignored.
 func (o *overhead) begin() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -38,7 +39,9 @@ func (o *overhead) record(call storeCall) {
 	}
 }
 
-// measure repeats the recorded calls on new connections, and returns their costs.
+// measure returns the total cost of the store calls that were recorded as overhead, such as polling. The database
+// reports only totals, so measure repeats those calls on their own, on new connections. The benchmark then subtracts
+// this cost from its result.
 func (o *overhead) measure(ctx context.Context, db database) (costs, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -60,13 +63,16 @@ func (o *overhead) measure(ctx context.Context, db database) (costs, error) {
 	return repeated.costs, err
 }
 
-// engineStore is the store of a simulation's engine. It records the virtual clock and polling as overhead.
+// engineStore is the store that the engine uses while a benchmark simulates a city. Some of the engine's calls are not
+// caused by any case: they read the virtual clock, or poll for work. engineStore records those calls, so that the
+// benchmark can subtract their cost from its result.
 type engineStore struct {
 	countingWallStore
 	overhead *overhead
 }
 
-// Now implements [store.Clock]. On a real clock it would send no statement.
+// Now implements [store.Clock]. A simulation reads its virtual clock from the database, whereas a real server needs no
+// SQL to tell the time. The call is therefore recorded, to be subtracted from the benchmark's result.
 func (s engineStore) Now(ctx context.Context) (time.Time, bool, error) {
 	s.overhead.record(func(ctx context.Context, st store.Store) error {
 		_, _, err := st.Now(ctx)
@@ -75,13 +81,14 @@ func (s engineStore) Now(ctx context.Context) (time.Time, bool, error) {
 	return s.Store.Now(ctx)
 }
 
-// Advance implements [store.Clock].
+// Advance implements [store.Clock]. It records the call as overhead, because only a simulation advances the clock.
 func (s engineStore) Advance(ctx context.Context, to time.Time) error {
 	s.overhead.record(func(ctx context.Context, st store.Store) error { return st.Advance(ctx, to) })
 	return s.Store.Advance(ctx, to)
 }
 
-// Districts implements [store.Store]. An engine polls for work by reading the heads of all districts.
+// Districts implements [store.Store]. The engine polls for background work by calling Districts without any names.
+// Polling is not part of the cost of a case, so such a call is recorded, to be subtracted from the benchmark's result.
 func (s engineStore) Districts(ctx context.Context, names ...string) ([]store.District, error) {
 	if len(names) == 0 {
 		s.overhead.record(func(ctx context.Context, st store.Store) error {
@@ -92,7 +99,9 @@ func (s engineStore) Districts(ctx context.Context, names ...string) ([]store.Di
 	return s.Store.Districts(ctx, names...)
 }
 
-// Items implements [store.Items]. The background jobs poll by reading one kind of item in all districts.
+// Items implements [store.Items]. Background jobs poll for work by calling Items with an empty district, which means
+// all districts. Polling is not part of the cost of a case, so such a call is recorded, to be subtracted from the
+// benchmark's result.
 func (s engineStore) Items(ctx context.Context, kind, district string) ([]store.Item, error) {
 	if district == "" {
 		s.overhead.record(func(ctx context.Context, st store.Store) error {
@@ -103,13 +112,15 @@ func (s engineStore) Items(ctx context.Context, kind, district string) ([]store.
 	return s.Store.Items(ctx, kind, district)
 }
 
-// simulatorStore is the store through which a simulator watches its cases. It records those reads as overhead.
+// simulatorStore is the store that the city simulator uses to read journals. A real server would not make those reads.
+// So simulatorStore records them, and the benchmark later subtracts their cost from its result.
 type simulatorStore struct {
 	store.Store
 	overhead *overhead
 }
 
-// Journal implements [store.Cases].
+// Journal implements [store.Cases]. Only the city simulator calls this method, and a real server would not make the
+// read. The call is therefore recorded, to be subtracted from the benchmark's result.
 func (s simulatorStore) Journal(
 	ctx context.Context, district string, id uuid.UUID, after int64,
 ) iter.Seq2[store.Record, error] {

@@ -9,27 +9,29 @@ import (
 	"strings"
 	"time"
 
-	_ "github.com/lib/pq" // the driver "postgres"
+	_ "github.com/lib/pq" // registers the "postgres" driver
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// postgresDB is a PostgreSQL database, accessed as its owner.
+// postgresDB implements the database interface for PostgreSQL. It connects as the database's owner.
 type postgresDB struct {
 	url     string
-	cluster *pgtest.Cluster // nil if the server is the caller's
+	cluster *pgtest.Cluster // the temporary server, or nil if the user supplied a URL
 	admin   *sql.DB         // for statistics and maintenance
 	counter writeCounter
-	// isVirtual gives the database a virtual clock.
+	// isVirtual makes the store use a simulated clock instead of the real one.
 	isVirtual bool
 }
 
-// start starts a server unless there is a URL, and checks that the database is empty.
+// start prepares the database for a benchmark, and opens p.admin. If p.url is "", it first starts a temporary
+// PostgreSQL server. It returns ErrInUse if the database already has districts.
 func (p *postgresDB) start(ctx context.Context) (err error) {
 	if p.url == "" {
-		// The last two settings make checkpoints rare, because one would slow whichever contender was running.
+		// The last two settings make WAL checkpoints rare, because a checkpoint would slow whichever measurement was
+		// running.
 		p.cluster, err = pgtest.NewCluster("shared_buffers = 1GB", "max_wal_size = 4GB", "checkpoint_timeout = 1h")
 		if err != nil {
 			return err
@@ -54,17 +56,21 @@ func (p *postgresDB) start(ctx context.Context) (err error) {
 	if p.admin, err = p.connect(); err != nil {
 		return err
 	}
-	p.admin.SetMaxOpenConns(2) // merely a bound: the benchmark uses one of these connections at a time
+	p.admin.SetMaxOpenConns(2) // only an upper bound; the benchmark uses one of these connections at a time
 	return p.admin.PingContext(ctx)
 }
 
-// connect returns a pool of the driver itself. Like the store, it needs no TLS on this machine.
+// connect returns a plain connection pool for the database, which bypasses the store. Each of the parameters is
+// appended to the URL, and must have the form "&name=value". Unless the URL sets sslmode, TLS is used if the server
+// offers it.
 func (p *postgresDB) connect(parameters ...string) (*sql.DB, error) {
 	address := p.url + "?binary_parameters=yes"
 	if strings.Contains(p.url, "?") {
 		address = p.url + "&binary_parameters=yes"
 	}
-	if !strings.Contains(address, "sslmode=") { // the store has connected, so a remote server has TLS
+	// There is no need to insist on TLS here. The store has already connected to the same URL, and it would have
+	// rejected a remote server without TLS.
+	if !strings.Contains(address, "sslmode=") {
 		address += "&sslmode=prefer"
 	}
 	return sql.Open("postgres", address+strings.Join(parameters, ""))
@@ -107,12 +113,15 @@ func (p *postgresDB) openWithProgram(ctx context.Context) (store.Store, *sql.DB,
 	return newCountingStore(s, &p.counter, func() {}), pool, nil
 }
 
-// vacuum makes no checkpoint, because the next writes would then pay for a full image of each page they touch.
+// vacuum runs VACUUM ANALYZE. It deliberately forces no WAL checkpoint, because the next writes would then have to log
+// a full image of each page that they touch.
 func (p *postgresDB) vacuum(ctx context.Context) error {
 	_, err := p.admin.ExecContext(ctx, `vacuum (analyze)`)
 	return err
 }
 
+// holdSnapshot opens a repeatable-read transaction, as a slow report would, and keeps it open until release is called.
+// It runs one query, because PostgreSQL takes the snapshot at a transaction's first query.
 func (p *postgresDB) holdSnapshot(ctx context.Context) (release func(), err error) {
 	t, err := p.admin.BeginTx(ctx, &sql.TxOptions{Isolation: sql.LevelRepeatableRead, ReadOnly: true})
 	if err != nil {
@@ -151,11 +160,13 @@ func (p *postgresDB) measure(ctx context.Context, run func() (sample, error)) (s
 	return s, err
 }
 
-// readCounters returns the costs so far, of the server and of this process. It first waits about two seconds at most
-// for other sessions to end, because an open session may not have reported its latest counts. Each transaction counts
-// as one statement.
+// readCounters returns the costs that the PostgreSQL server and this process have accumulated so far, such as rows
+// written and CPU time. To measure some work, subtract two readings. The statements field actually counts transactions.
+//
+// An open session may not have reported its latest counts, so readCounters first waits up to about two seconds for
+// other sessions to end.
 func (p *postgresDB) readCounters(ctx context.Context) (c costs, err error) {
-	// The wait is limited because a session of somebody else may never end. The counters are then read as they are.
+	// Limit the wait, because another program's session may never end.
 	for range 100 {
 		var others int
 		err = p.admin.QueryRowContext(ctx, `select count(1) from pg_stat_activity
@@ -182,7 +193,8 @@ func (p *postgresDB) readCounters(ctx context.Context) (c costs, err error) {
 	return c, err
 }
 
-// pgCopies copies the cases and journals of some districts, whose names must contain neither a comma nor a quote.
+// pgCopies is a format string for SQL that copies the cases and journals of some districts into the schema
+// motcua_ceiling. Its argument is a comma-separated list of district names, which must not contain commas or quotes.
 const pgCopies = `
 create schema if not exists motcua_ceiling;
 drop table if exists motcua_ceiling.cases, motcua_ceiling.journal;
@@ -199,8 +211,8 @@ const pgTransition = `with c as (
 	insert into motcua_ceiling.journal (district_id, case_id, seq, position, command_id, hash, bytes)
 	select district_id, case_id, $4, $8, $9, $10, $11 from c`
 
-// newCeiling copies the cases of the districts into the schema motcua_ceiling, and returns a ceiling that moves the
-// copies, with one connection for each caller.
+// newCeiling returns a ceiling, which measures how fast PostgreSQL stores transitions without the engine. It copies the
+// districts' cases and journals into the schema motcua_ceiling, and the ceiling writes only to those copies.
 func (p *postgresDB) newCeiling(ctx context.Context, districts []string) (*ceiling, error) {
 	if _, err := p.admin.ExecContext(ctx, fmt.Sprintf(pgCopies, strings.Join(districts, ","))); err != nil {
 		return nil, err
@@ -217,11 +229,13 @@ func (p *postgresDB) newCeiling(ctx context.Context, districts []string) (*ceili
 		return nil, errors.Join(err, db.Close())
 	}
 	c.connect = func(ctx context.Context) (ceilingWrite, func(), error) { return connectPostgres(ctx, db, c) }
-	c.close = func() { _ = db.Close() } // the copies stay until the next ceiling replaces them
+	c.close = func() { _ = db.Close() } // the copies remain until the next call replaces them
 	return c, nil
 }
 
-// connectPostgres gives a caller of the ceiling a connection of its own, with the statement prepared.
+// connectPostgres sets up one concurrent writer for the baseline benchmark, which writes transitions with plain SQL
+// instead of the engine. The writer gets its own connection from the pool. The returned write function commits one
+// transition, and disconnect closes the connection.
 func connectPostgres(ctx context.Context, db *sql.DB, c *ceiling) (write ceilingWrite, disconnect func(), err error) {
 	conn, err := db.Conn(ctx)
 	if err != nil {
@@ -242,7 +256,8 @@ func connectPostgres(ctx context.Context, db *sql.DB, c *ceiling) (write ceiling
 
 	disconnect = func() {
 		_ = stmt.Close()
-		// ErrBadConn makes the pool end the session, so that the server counts its work.
+		// Return ErrBadConn to make the pool close the connection, because PostgreSQL may not report a session's
+		// statistics until the session ends.
 		_ = conn.Raw(func(any) error { return driver.ErrBadConn })
 		_ = conn.Close()
 	}

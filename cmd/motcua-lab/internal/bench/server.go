@@ -23,26 +23,32 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// ServerResult is the speed of `motcua serve` on a store that holds a whole city. All 120 districts have summaries;
-// some also have real cases, which can be read and moved.
+// ServerResult is the speed of `motcua serve` on a database as large as a city's, with 120 districts.
+//
+// Most past cases exist only as summaries, which are the cached rows that lists and reports read. Summaries is the
+// number of those rows. Cases is the number of real open cases, which are in a few of the districts.
 type ServerResult struct {
 	Store     string `json:"store"`
 	Districts int    `json:"districts"`
 	Summaries int    `json:"summaries"`
 	Cases     int    `json:"cases"`
-	// FirstAnswer is the number of seconds from the start to the first response.
+	// FirstAnswer is the number of seconds from starting the server to its first response.
 	FirstAnswer float64 `json:"first_answer_seconds"`
 	// Peak is the server's peak memory in bytes, or null if the system does not report it.
 	Peak      *int64    `json:"peak_bytes"`
 	Latencies []Latency `json:"answers"`
-	// Transitions compares moves over HTTP with those through the library, for each number of callers.
+	// Transitions compares the throughput of transitions over HTTP with that of the Go library, for each number of
+	// callers.
 	Transitions []TransitionRatio `json:"transitions"`
 }
 
-// Latency is the speed of one query, over HTTP or through the library.
+// Latency is the throughput and response time of one kind of request, which Question names. P50 and P99 are percentiles
+// in milliseconds.
 type Latency struct {
-	Question  string  `json:"question"`
-	Over      string  `json:"over"` // "http" or "engine"; for moves also "bare"
+	Question string `json:"question"`
+	// Over says how the request was made: "http" (through the server) or "engine" (through the Go library). Transitions
+	// are also measured as "bare", through a minimal HTTP handler.
+	Over      string  `json:"over"`
 	Callers   int     `json:"callers"`
 	PerSecond float64 `json:"per_second"`
 	P50       float64 `json:"p50_ms"`
@@ -51,12 +57,13 @@ type Latency struct {
 
 const (
 	cityDistricts = 120
-	busyDistricts = 8 // the districts with real cases
+	busyDistricts = 8 // the number of districts that have real cases
 	fullPage      = 5000
 	queryCount    = 13
 )
 
-// measureServer fills a city, starts the server on it, and measures typical queries.
+// measureServer benchmarks `motcua serve` on a database as large as a city's. It fills db with about opts.City past
+// cases, starts the server, and measures typical queries and transitions for each number of concurrent callers.
 func measureServer(ctx context.Context, opts Options, db database, steps *progress) (result ServerResult, err error) {
 	result = ServerResult{Store: db.name(), Districts: cityDistricts}
 	fix, err := newFixture(ctx, opts, db, busyDistricts)
@@ -121,15 +128,15 @@ func measureServer(ctx context.Context, opts Options, db database, steps *progre
 	return result, nil
 }
 
-// newCityClient returns a client with tokens for the officers of the busy districts, and for the auditor whom
-// growToCity has added.
+// newCityClient returns an HTTP client with API tokens for the officers of the fixture's districts. The client also has
+// a token for the city's auditor, under the key "auditor". Call growToCity first, which creates the auditor.
 func (c *fixture) newCityClient(ctx context.Context) (*client, error) {
 	auth, err := signin.New(c.engine, signin.Config{})
 	if err != nil {
 		return nil, err
 	}
 
-	jar, err := cookiejar.New(nil) // the look-up hands the receipt to the case's page in a cookie
+	jar, err := cookiejar.New(nil) // the applicant's look-up page needs cookies, to pass on the details of the receipt
 	if err != nil {
 		return nil, err
 	}
@@ -146,8 +153,9 @@ func (c *fixture) newCityClient(ctx context.Context) (*client, error) {
 	return web, nil
 }
 
-// measureQuery measures and records a query over HTTP and, unless it is a page, through the library. Each way runs for
-// length, after a warm-up of a quarter of that.
+// measureQuery measures one kind of request through the Go library and over HTTP, and appends the results to
+// s.Latencies. A web page is measured only over HTTP. The length parameter is the duration of each measurement, which
+// follows a warm-up a quarter as long.
 func (s *ServerResult) measureQuery(ctx context.Context, q query, callers int, length time.Duration) error {
 	ways := []struct {
 		over string
@@ -175,16 +183,19 @@ func (s *ServerResult) measureQuery(ctx context.Context, q query, callers int, l
 	return nil
 }
 
-// growToCity adds the remaining districts, and about as many made-up summaries as rows. It returns their number plus
-// that of the fixture's open cases.
+// growToCity enlarges the fixture's database to the size of a city, with cityDistricts districts. For speed, it stores
+// each past case only as a fake summary, which is the cached row that lists and reports read. The rows parameter is the
+// approximate number of past cases.
+//
+// It returns the total number of cases, both fake and real.
 func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 	names, err := c.loadCityDistricts(ctx)
 	if err != nil {
 		return 0, err
 	}
 
-	// The made-up summaries take their edition from a real one. With an outdated edition the engine would try to
-	// recompute them, although their cases do not exist.
+	// Read a real summary to learn the current Edition (the version of the code and the calendar). With an outdated
+	// Edition, the engine would try to recompute the fake summaries from cases that do not exist.
 	if err := c.engine.RunOnce(ctx); err != nil {
 		return 0, err
 	}
@@ -197,8 +208,8 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 		return 0, fmt.Errorf("no summaries in %s", first)
 	}
 
-	// Only the last district is filled through the store, and the database copies its rows to the others. The last is
-	// chosen because it has no real cases, whose summaries would be copied too.
+	// Fill only the last district through the store, and copy its rows to the others with SQL. The last district has no
+	// real cases, whose summaries would be copied too.
 	perDistrict := rows / cityDistricts
 	last, others := names[len(names)-1], names[:len(names)-1]
 	for done := 0; done < perDistrict; done += fullPage {
@@ -206,7 +217,7 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 		for i := range page {
 			page[i] = pastSummary(done+i, made[0].Edition)
 		}
-		// With equal log positions, Summarise writes the rows without moving any reader's cursor.
+		// Passing 0 and 0 writes the rows without recording any progress through the district's log.
 		if err := c.store.Summarise(ctx, last, "", 0, 0, page); err != nil {
 			return 0, err
 		}
@@ -217,8 +228,9 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 	return perDistrict*cityDistricts + len(c.cases), nil
 }
 
-// loadCityDistricts loads all districts of the city and returns their names, the fixture's own first. The first
-// district gets an audit unit, whose auditor sees every district.
+// loadCityDistricts adds districts until there are cityDistricts of them, and returns all their names, starting with
+// the fixture's own districts. It also gives the first district an audit unit, whose officer "chi" is an auditor of
+// every district.
 func (c *fixture) loadCityDistricts(ctx context.Context) ([]string, error) {
 	names := c.districts
 	for i := len(names); i < cityDistricts; i++ {
@@ -226,7 +238,8 @@ func (c *fixture) loadCityDistricts(ctx context.Context) ([]string, error) {
 	}
 
 	for i, name := range names {
-		// The other districts bind their role auditor to the first district's unit, written as district:unit.
+		// The other districts assign their auditor role to the first district's unit, which is written as
+		// "district:unit".
 		auditUnit := `"` + names[0] + `:audit"`
 		units := "units:\n"
 		if i == 0 {
@@ -235,7 +248,8 @@ func (c *fixture) loadCityDistricts(ctx context.Context) ([]string, error) {
 		}
 
 		template := districtFile
-		if i < len(c.districts) { // the fixture's own keep their calendar
+		// the fixture's districts have real cases, which need this calendar for their due dates
+		if i < len(c.districts) {
 			template = weekdaysDistrictFile
 		}
 
@@ -247,14 +261,19 @@ func (c *fixture) loadCityDistricts(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
-// pastSummary returns the summary of the nth past case; the case itself does not exist. One in nine was late, and three
-// in seven have findings. The openings spread over a year that ended 1,000 hours ago, and a case lasts less than 900,
-// so that it has ended by now. Its id has the form of a version 7 UUID: n makes it unique, and 1<<63 sets the variant.
+// pastSummary returns the summary of a made-up ended case, for filling a large database quickly. A summary is the
+// cached row that lists and reports read; the case itself is never stored. Each value of n gives a different case.
+//
+// The edition parameter identifies the version of the code and the calendar behind a summary. It must be copied from a
+// real summary, or the engine would try to recompute the row.
+//
+// One case in nine was late, and three in seven have findings (suspected misconduct). The cases were opened over the
+// course of a year, and all ended in the past.
 func pastSummary(n int, edition int64) store.Summary {
 	const hoursInYear = 8760
 	opened := time.Now().UTC().Truncate(time.Hour).Add(-time.Duration(n%hoursInYear+1000) * time.Hour)
 	ended := opened.Add(time.Duration(n%900) * time.Hour)
-	kind := n % 37 // selects the procedure; a prime, so that it varies independently of lateness and findings
+	kind := n % 37 // selects the procedure; 37 is prime, so the choice is independent of lateness and findings
 
 	summary := store.Summary{
 		Case:         uuid.UUID{6: 0x70, 8: 0x80},
@@ -272,7 +291,7 @@ func pastSummary(n int, edition int64) store.Summary {
 		Month:        ended.Format("2006-01"),
 		CountsIn:     totalDay(ended).String(),
 	}
-	// Kind 0 keeps the procedure that the districts really run. The other names exist only in summaries.
+	// Kind 0 keeps the procedure that the districts really run. The other procedure names exist only in summaries.
 	if kind > 0 {
 		summary.Procedure = fmt.Sprint("bench-", kind)
 	}
@@ -281,14 +300,21 @@ func pastSummary(n int, edition int64) store.Summary {
 	return summary
 }
 
-// totalDay returns the day of Summary.CountsIn for a time.
+// totalDay returns the date under which reports count an event that happened at the given time. Reports keep totals per
+// week, and split a week in two if a month begins in it. The result is therefore the week's Monday or the first of the
+// month, whichever is later.
 func totalDay(at time.Time) calendar.Date {
 	monday, _, _ := view.WeekOf(calendar.DateOf(at.Date())).Dates()
 	return max(monday, calendar.DateOf(at.Year(), at.Month(), 1))
 }
 
-// pastFigures returns the figures of a past case of three steps, each of which was an hour over if the case was late.
-// They name no unit, because the rows are copied between districts, and a unit belongs to one.
+// pastFigures makes up the report statistics of an ended case that had three steps. If isLate is true, the case missed
+// its due date and each step overran by an hour.
+//
+// The result has one figure for each step, and two for the whole case. The "promise:" figure says whether the due date
+// was met, and encodes the case's dates in its Party field.
+//
+// No figure names a unit, because the figures are later copied to other districts.
 func pastFigures(received, ended calendar.Date, isLate bool) store.Figures {
 	ofDays := store.Figure{Step: "promise:kept", Party: fmt.Sprintf("%d %d 0 %[2]d 0", received, ended)}
 	ofCase, ofStep := store.Amounts{Count: 1}, store.Amounts{Count: 1}
@@ -308,13 +334,16 @@ func pastFigures(received, ended calendar.Date, isLate bool) store.Figures {
 	return store.FiguresOf(figures)
 }
 
-// query is a request through the library and over HTTP. For pages, engine is nil.
+// query is one kind of request that the server benchmark measures. It has two implementations: the engine field calls
+// the Go library, and the http field calls the server. A web page exists only on the server, so its engine field is
+// nil.
 type query struct {
 	name         string
 	engine, http func(context.Context) error
 }
 
-// lookupPath returns the path that the code on a case's receipt leads to.
+// lookupPath returns the URL path at which an applicant would look up the fixture's first case. The path contains the
+// case number and the access code from the case's receipt.
 func (c *fixture) lookupPath(ctx context.Context) (path string, err error) {
 	k := &c.cases[0]
 	query := engine.SlipQuery{Kind: view.SlipReceipt, Case: k.id}
@@ -322,8 +351,9 @@ func (c *fixture) lookupPath(ctx context.Context) (path string, err error) {
 	return "/lookup?" + url.Values{"number": {receipt.Case}, "letters": {receipt.Code}}.Encode(), err
 }
 
-// queries returns the queries to measure. Those about one district go to a district with real cases. lookup is the
-// result of lookupPath.
+// queries returns the typical API requests and page views that the server benchmark measures. Each time that a request
+// needs a district or a case, it picks one of the fixture's at random. The lookup parameter is the URL path at which an
+// applicant checks on a case.
 func (c *fixture) queries(web *client, lookup string) []query {
 	type request = func(context.Context) error
 	anyDistrict := func() string { return c.districts[rand.IntN(len(c.districts))] }
@@ -372,7 +402,7 @@ func (c *fixture) queries(web *client, lookup string) []query {
 			get("binh", "/api/v1/cases?open=true&order=due&limit=50"),
 		},
 		{"list latest", list(view.Query{Order: "-" + view.ByChange}), get("binh", "/api/v1/cases?order=-changed&limit=50")},
-		// 0007 is the end of the number of a district's seventh case of the day.
+		// "0007" matches the end of the case number of each district's seventh case of the day.
 		{"find", list(view.Query{Text: "0007"}), get("binh", "/api/v1/find?text=0007&limit=50")},
 		{"mine", list(view.Query{Mine: "binh"}), get("binh", "/api/v1/mine?limit=50")},
 		{"case", readCase, getCase("/api/v1/cases/")},

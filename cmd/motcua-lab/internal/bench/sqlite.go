@@ -11,13 +11,13 @@ import (
 	"strings"
 	"sync"
 
-	_ "modernc.org/sqlite" // the driver "sqlite"
+	_ "modernc.org/sqlite" // registers the "sqlite" driver
 
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// sqliteDB is a SQLite database in a temporary directory.
+// sqliteDB implements the database interface for a SQLite file in a temporary directory.
 type sqliteDB struct {
 	dir     string
 	counter writeCounter
@@ -62,8 +62,9 @@ func (p *sqliteDB) openWithProgram(ctx context.Context) (store.Store, *sql.DB, e
 	return s, pool, nil
 }
 
-// openRaw opens a single connection that bypasses the store. It has the journal, locking and cache settings of the
-// store's writer, and the given value of the pragma synchronous.
+// openRaw opens a single connection to the SQLite file, which bypasses the store. For a fair comparison, it has the
+// same journal, locking and cache settings as the store's own writer. The synchronous parameter is the value of PRAGMA
+// synchronous, such as "FULL" or "OFF".
 func (p *sqliteDB) openRaw(synchronous string) (*sql.DB, error) {
 	db, err := sql.Open("sqlite", "file:"+(&url.URL{Path: p.address()}).EscapedPath()+
 		"?_pragma=journal_mode(WAL)&_pragma=synchronous("+synchronous+")"+
@@ -97,8 +98,9 @@ func (p *sqliteDB) measure(_ context.Context, run func() (sample, error)) (sampl
 	return s, err
 }
 
-// newCeiling copies the cases and journals of the districts, and returns a ceiling whose callers share one writer. The
-// WAL is polled after each write, because its frame number restarts when the log is reset.
+// newCeiling returns a ceiling, which measures how fast SQLite stores transitions without the engine. It copies the
+// districts' cases and journals to new tables, and the ceiling writes only to those copies. All of the ceiling's
+// goroutines share one connection.
 func (p *sqliteDB) newCeiling(ctx context.Context, districts []string) (*ceiling, error) {
 	db, err := p.openRaw("FULL")
 	if err != nil {
@@ -122,7 +124,8 @@ func (p *sqliteDB) newCeiling(ctx context.Context, districts []string) (*ceiling
 	return writer.ceiling, nil
 }
 
-// sqliteWriter is the single writer that all callers of a ceiling share.
+// sqliteWriter writes transitions directly to copies of the SQLite tables, for the benchmark of the bare database. All
+// goroutines share one sqliteWriter, and mu serialises their writes.
 type sqliteWriter struct {
 	mu             sync.Mutex
 	db             *sql.DB
@@ -130,7 +133,9 @@ type sqliteWriter struct {
 	ceiling        *ceiling
 }
 
-// prepare copies the tables and prepares the statements.
+// prepare sets up the baseline benchmark, which writes transitions with plain SQL instead of the engine. That benchmark
+// must not touch the real tables, so prepare copies the districts' cases and journals to the tables ceiling_cases and
+// ceiling_journal. It then prepares the statements that write to those copies.
 func (w *sqliteWriter) prepare(ctx context.Context, districts []string) error {
 	statements, err := w.createStatements(ctx)
 	if err != nil {
@@ -155,9 +160,10 @@ func (w *sqliteWriter) prepare(ctx context.Context, districts []string) error {
 	return err
 }
 
-// createStatements derives the schema of the copies from the schema of the real tables.
+// createStatements returns SQL statements that create empty copies of the tables cases and journal, with their indexes.
+// The copies' names have the prefix "ceiling_". The statements first drop any earlier copies.
 func (w *sqliteWriter) createStatements(ctx context.Context) ([]string, error) {
-	// The order puts the tables before their indexes. An index that SQLite creates by itself has no statement.
+	// Sort by type so that tables come before their indexes. Skip SQLite's automatic indexes, which have no SQL.
 	rows, err := w.db.QueryContext(ctx,
 		`select sql from sqlite_master where tbl_name in ('cases', 'journal') and sql is not null order by type desc`)
 	if err != nil {
@@ -181,7 +187,8 @@ func (w *sqliteWriter) createStatements(ctx context.Context) ([]string, error) {
 	return statements, rows.Err()
 }
 
-// write is the ceilingWrite of SQLite. It updates a case and inserts its entry in one transaction. Callers take turns.
+// write stores the next transition of a case with plain SQL, bypassing the engine. It updates the case's row and
+// inserts a journal entry, in one transaction. Concurrent calls run one at a time.
 func (w *sqliteWriter) write(ctx context.Context, k *ceilingCase) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -206,7 +213,7 @@ func (w *sqliteWriter) write(ctx context.Context, k *ceilingCase) error {
 	return tx.Commit()
 }
 
-// close drops the copies. It ignores errors, because the file is thrown away.
+// close drops the copied tables and closes the connection. It ignores errors, because the database file is temporary.
 func (w *sqliteWriter) close() {
 	_ = w.update.Close()
 	_ = w.insert.Close()

@@ -13,33 +13,37 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// SubscriberResult is what a subscription costs one running node, and how soon its handler is called. The
-// callers never pause, and take cases from their opening to their end. Findings are on.
+// SubscriberResult says how much an event subscription (see engine.Engine.On) slows a running engine, and how quickly
+// the subscriber receives events. The load consists of concurrent callers that run cases from opening to end without
+// pausing. The detection of misconduct is enabled.
 type SubscriberResult struct {
 	Store   string `json:"store"`
 	Callers int    `json:"callers"`
-	// Without and With are the moves per second, and Ratio is the second to the first of the same round. All
-	// are medians. The time that the subscriber needs to catch up after the load counts as part of it.
+	// Without and With are the transitions per second without and with a subscriber. Ratio is With / Without. All three
+	// are medians of several rounds. With includes the time that the subscriber needs to catch up after the load.
 	Without float64 `json:"per_second_without"`
 	With    float64 `json:"per_second_with"`
 	Ratio   float64 `json:"ratio"`
-	// P50 and P99 are the milliseconds from the instant of an entry to its handler. They include the commit.
+	// P50 and P99 are percentiles of the delay from an entry's timestamp to the call of the handler, in milliseconds.
+	// The delay includes the commit.
 	P50 float64 `json:"handler_p50_ms"`
 	P99 float64 `json:"handler_p99_ms"`
 }
 
 const subscriberDistricts = 20
 
-// measureSubscriber returns one result for each number of callers.
+// measureSubscriber measures how much an event subscription slows the engine, by running the same load with and without
+// a subscriber. It returns one result for each number of concurrent callers in opts.Callers.
 func measureSubscriber(ctx context.Context, opts Options, db database, steps *progress) ([]SubscriberResult, error) {
 	var results []SubscriberResult
 	for _, callers := range opts.Callers {
 		var without, with, ratios, p50, p99 []float64
 		for round := range opts.Rounds {
-			// A name that was used before would resume where it stopped, and get the entries of the runs in between.
+			// Use a new subscription name each time. An existing subscription would resume where it stopped, and
+			// receive the entries of the runs in between.
 			name := fmt.Sprintf("on-%d-%d", callers, round)
 			for i := range 2 {
-				subscribes := (i+round)%2 == 1 // the order alternates from round to round
+				subscribes := (i+round)%2 == 1 // alternate the order in each round
 				rate, delays, err := runSubscribed(ctx, opts, db, callers, name, subscribes)
 				if err != nil {
 					return nil, err
@@ -70,8 +74,9 @@ func measureSubscriber(ctx context.Context, opts Options, db database, steps *pr
 	return results, nil
 }
 
-// runSubscribed runs a load on a new engine, with a subscription of that name if subscribes is set. It returns the
-// moves per second, and the delays of the events, of which there are none without a subscription.
+// runSubscribed measures the throughput of a new engine, with the given number of concurrent callers, and returns it in
+// transitions per second. If subscribes is true, the engine also has an event subscription with the given name. The
+// delays result then holds the time that each event took to reach the subscriber; otherwise it is empty.
 func runSubscribed(
 	ctx context.Context, opts Options, db database, callers int, name string, subscribes bool,
 ) (rate float64, delays sample, err error) {
@@ -86,7 +91,7 @@ func runSubscribed(
 			return 0, sample{}, err
 		}
 	}
-	// Write the summaries that an earlier run has left undone, so that this one does not pay for them.
+	// Finish the background work that an earlier run has left, so that this run does not pay for it.
 	if err := eng.RunOnce(ctx); err != nil {
 		return 0, sample{}, err
 	}
@@ -110,8 +115,8 @@ func runSubscribed(
 		return 0, sample{}, errors.Join(err, stopEngine())
 	}
 
-	// The time that the subscriber needs to catch up counts as part of the load. The generous timeout is there so that
-	// a lost event fails the benchmark instead of hanging it.
+	// Count the time that the subscriber needs to catch up as part of the load. The generous timeout makes a lost event
+	// fail the benchmark instead of hanging it.
 	loadEnded := time.Now()
 	if subscribes {
 		if err := recorder.await(ctx, load.total, time.Minute+100*opts.Time); err != nil {
@@ -129,8 +134,9 @@ func runSubscribed(
 	return load.rate(), sample{latencies: recorder.delays}, nil
 }
 
-// advanceOwnCase returns an action that writes the next entry of the caller's own case. A case ends with its entry
-// number entriesPerPastCase, and the caller then opens another in the next district.
+// advanceOwnCase returns a function for [runLoad] to call repeatedly. Each concurrent caller takes its own cases from
+// opening to end, one case at a time. Every call writes one journal entry. A case ends after entriesPerPastCase
+// entries, and the caller then opens a new case in the next district.
 func advanceOwnCase(ctx context.Context, eng *engine.Engine, callers int) func(caller int) error {
 	cases := make([]benchCase, callers)
 	entries := make([]int, callers)
@@ -150,7 +156,7 @@ func advanceOwnCase(ctx context.Context, eng *engine.Engine, callers int) func(c
 	}
 }
 
-// delayRecorder is a subscriber that records how long after its entry each event arrives.
+// delayRecorder is an event subscriber that records how long after its journal entry each event arrives.
 type delayRecorder struct {
 	mu     sync.Mutex
 	delays []time.Duration
@@ -169,7 +175,8 @@ func (r *delayRecorder) count() int {
 	return len(r.delays)
 }
 
-// await waits until a number of events have arrived. It fails after the timeout, or when ctx ends.
+// await blocks until r has received the given number of events. It returns an error if the timeout passes or ctx ends
+// first.
 func (r *delayRecorder) await(ctx context.Context, events int, timeout time.Duration) error {
 	began := time.Now()
 	for r.count() < events {
@@ -184,7 +191,8 @@ func (r *delayRecorder) await(ctx context.Context, events int, timeout time.Dura
 	return nil
 }
 
-// printSubscribers prints one row for each store and number of callers.
+// printSubscribers prints the results of the event subscription benchmark as a table. It prints nothing if there are no
+// results.
 func printSubscribers(p *render.Printer, all []SubscriberResult) {
 	if len(all) == 0 {
 		return

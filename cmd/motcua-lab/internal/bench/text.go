@@ -9,7 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Text returns the report for a terminal: a line about the machine, and then the results of the benchmarks that ran.
+// Text formats the report for a terminal, in lang. It gives one line about the machine, followed by the results of each
+// benchmark that ran.
 func (r *Report) Text(lang i18n.Lang) string {
 	out := render.NewPrinter(lang)
 	m := &r.Machine
@@ -39,7 +40,8 @@ func (r *Report) Text(lang i18n.Lang) string {
 	return out.String()
 }
 
-// printRows prints the contenders, in one table for each store and number of districts.
+// printRows prints the results of the throughput benchmark, with one table for each combination of store and number of
+// districts. Rows of the same table must be adjacent.
 func printRows(p *render.Printer, rows []Row) {
 	if len(rows) == 0 {
 		return
@@ -56,7 +58,8 @@ func printRows(p *render.Printer, rows []Row) {
 	}
 }
 
-// printTable prints rows that have the same store and number of districts.
+// printTable prints results of the throughput benchmark as one table. There must be at least one row, and all rows must
+// have the same Store and Districts.
 func printTable(p *render.Printer, rows []Row) {
 	names := map[string]string{"ceiling": p.Tr("ceiling"), "engine": p.Tr("engine"), "in-tx": p.Tr("with InTx")}
 
@@ -72,7 +75,8 @@ func printTable(p *render.Printer, rows []Row) {
 	table.Flush()
 }
 
-// printTimers prints the speed of the timers that fell due at once, and that of empty sweeps.
+// printTimers prints the result of the timer benchmark: how fast simultaneous timers fired, and how long a check for
+// due timers (a sweep) takes if it finds none.
 func printTimers(p *render.Printer, t *TimerResult) {
 	fmt.Fprint(p, p.Tr("\n%s, timers: %d cases pending; %d due at the same instant fired in %.1f s (%.0f per second).\n",
 		t.Store, t.Pending, t.Storm, t.Seconds, t.PerSecond))
@@ -83,7 +87,8 @@ func printTimers(p *render.Printer, t *TimerResult) {
 	fmt.Fprint(p, p.Tr("; full round of the engine: %.2f ms.\n", t.Round))
 }
 
-// printServed prints the server's start, its latencies, and the ratios of moves over HTTP to those through the library.
+// printServed prints the result of the `motcua serve` benchmark: the start-up time, a table of response times, and the
+// throughput of transitions over HTTP relative to the Go library.
 func printServed(p *render.Printer, s *ServerResult) {
 	fmt.Fprint(p, p.Tr("\n%s, motcua serve: %d districts, %d cases, of which %d can make transitions; first response after %.1f s",
 		s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer))
@@ -103,7 +108,7 @@ func printServed(p *render.Printer, s *ServerResult) {
 	}
 }
 
-// printCountry prints the times of a clerk's first requests.
+// printCountry prints a table of the response times of a newly started server that has very many districts.
 func printCountry(p *render.Printer, c *CountryResult) {
 	fmt.Fprint(p, p.Tr("\n%s, motcua serve, just started: %d wards\n", c.Store, c.Wards))
 	w := tabwriter.NewWriter(p, 0, 0, 2, ' ', tabwriter.AlignRight)
@@ -114,7 +119,8 @@ func printCountry(p *render.Printer, c *CountryResult) {
 	w.Flush()
 }
 
-// formatOptional formats a value that the store may not report.
+// formatOptional formats v with the given number of decimals. It returns a dot if v is nil, which means that the value
+// was not measured.
 func formatOptional(v *float64, digits int) string {
 	if v == nil {
 		return "·"
@@ -122,7 +128,8 @@ func formatOptional(v *float64, digits int) string {
 	return fmt.Sprintf("%.*f", digits, *v)
 }
 
-// formatMegabytes formats a number of bytes that the system may not report.
+// formatMegabytes formats a number of bytes as whole megabytes. It returns a dot if bytes is nil, which means that the
+// value was not measured.
 func formatMegabytes(bytes *int64) string {
 	if bytes == nil {
 		return formatOptional(nil, 0)

@@ -16,21 +16,23 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// TimerResult is the speed of timers on one store. Pending cases wait for a distant instant while Storm others, in 20
-// districts, fall due at once.
+// TimerResult is the result of the timer benchmark on one database. The benchmark makes many timers fall due at the
+// same instant, which is called a storm. Storm is the number of those timers, spread over 20 districts. Pending is the
+// number of other cases, whose deadlines are far away.
 type TimerResult struct {
 	Store   string `json:"store"`
 	Pending int    `json:"pending"`
 	Storm   int    `json:"storm"`
-	// Seconds is the time that one node needed to fire the whole storm.
+	// Seconds is the time that one engine needed to fire all the timers of the storm.
 	Seconds   float64 `json:"seconds"`
 	PerSecond float64 `json:"per_second"`
-	// These are the milliseconds of a sweep that finds nothing: before the storm, after it, and after a second storm, a
-	// tenth the size, that fired while an old snapshot was held. The last is null for SQLite.
+	// These fields give the milliseconds for a sweep (a check for due timers) that finds nothing. EmptyBefore is
+	// measured before the storm, and EmptyAfter after it. EmptyHeld is measured after a second storm, a tenth of the
+	// size, that fired while an old read transaction was open. It is null for SQLite.
 	EmptyBefore float64  `json:"empty_sweep_before_ms"`
 	EmptyAfter  float64  `json:"empty_sweep_after_ms"`
 	EmptyHeld   *float64 `json:"empty_sweep_old_snapshot_ms"`
-	// Round is the milliseconds of a whole RunOnce, over all districts, that finds nothing after the storm.
+	// Round is the milliseconds for a call of Engine.RunOnce that finds nothing to do, after the storm.
 	Round float64 `json:"empty_round_ms"`
 }
 
@@ -40,19 +42,22 @@ const (
 	seedBatch      = 500 // cloned cases per commit
 )
 
-// noon is where the benchmark's own clock starts.
+// noon is the time at which the timer benchmark's fake clock starts. It is 12:00 in Viet Nam.
 var noon = time.Date(2026, 3, 2, 5, 0, 0, 0, time.UTC)
 
-// timedProcedureFile is a procedure whose cases fall due an hour after they are opened.
+// timedProcedureFile is a variant of procedureFile in which a case's first step falls due one hour after the case is
+// opened.
 var timedProcedureFile = strings.NewReplacer(
 	"procedure: bench", "procedure: timed",
 	"within: 30 working days", "within: 1 hours",
 ).Replace(procedureFile)
 
-// measureTimers fires two storms of timers, and times empty sweeps before and after them; see TimerResult.
+// measureTimers runs the timer benchmark. It makes many timers fall due at the same instant (a storm), and measures how
+// fast the engine fires them. Before and after, it times a sweep (a check for due timers) that finds nothing. See
+// [TimerResult].
 func measureTimers(ctx context.Context, opts Options, db database, steps *progress) (TimerResult, error) {
 	result := TimerResult{Store: db.name(), Pending: opts.Pending, Storm: opts.Storm}
-	var clock atomic.Int64 // a fake clock, so that nobody waits an hour for the storm
+	var clock atomic.Int64 // a fake clock, so that the benchmark need not wait an hour
 	setClock := func(afterNoon time.Duration) { clock.Store(noon.Add(afterNoon).UnixMicro()) }
 	setClock(0)
 
@@ -66,14 +71,14 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 		return result, err
 	}
 
-	// The cases of "bench" stay pending throughout. Those of "timed" fall due an hour after they are opened, and each
-	// of their groups is a storm. The second is opened at the very instant when the first is due, which does not set
-	// the first off, because a timer fires only once that instant has passed.
+	// Open three groups of cases. The "bench" cases never fall due. The two groups of "timed" cases are the storms, and
+	// each falls due an hour after it is opened. Opening the second storm does not fire the first, because a timer
+	// fires only after its due time has passed.
 	const firstStormOpened, secondStormOpened = 2 * time.Minute, 62 * time.Minute
 	groups := []struct {
 		procedure string
 		cases     int
-		opened    time.Duration // after noon
+		opened    time.Duration // time since noon
 	}{
 		{"bench", opts.Pending, time.Minute},
 		{"timed", opts.Storm, firstStormOpened},
@@ -84,13 +89,14 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 		if err := seedCases(ctx, eng, st, districts, group.procedure, group.cases); err != nil {
 			return result, err
 		}
-		if err := eng.RunOnce(ctx); err != nil { // lets the readers catch up before anything is timed
+		if err := eng.RunOnce(ctx); err != nil { // finish the background work before anything is timed
 			return result, err
 		}
 		steps.step()
 	}
 
-	// The tables were filled a moment ago. On PostgreSQL, this gathers the statistics that autovacuum would in time.
+	// The tables have only just been filled, so gather the statistics that PostgreSQL's autovacuum would eventually
+	// gather.
 	if err := db.vacuum(ctx); err != nil {
 		return result, err
 	}
@@ -114,9 +120,9 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 		return result, err
 	}
 
-	// On PostgreSQL an old snapshot keeps the index entries of fired timers from being removed, which can slow a sweep.
-	// So the second storm fires while one is held. On SQLite release is nil. The same steps run there for simplicity,
-	// but the last sweep is not reported.
+	// Fire the second storm while an old snapshot is open. On PostgreSQL, the snapshot prevents the removal of the
+	// fired timers' index entries, which can slow a sweep. On SQLite, release is nil; the same steps run for
+	// simplicity, but the last sweep is not reported.
 	release, err := db.holdSnapshot(ctx)
 	if err != nil {
 		return result, err
@@ -138,7 +144,8 @@ func measureTimers(ctx context.Context, opts Options, db database, steps *progre
 	return result, err
 }
 
-// loadTimerDistricts loads districts that run both the usual procedure and the timed one, and returns their names.
+// loadTimerDistricts creates the districts for the timer benchmark, and returns their names. Each district runs two
+// procedures: "bench", whose deadlines are far away, and "timed", whose cases fall due after an hour.
 func loadTimerDistricts(ctx context.Context, eng *engine.Engine) (names []string, err error) {
 	timed := source.File{Name: "timed.yaml", Text: []byte(timedProcedureFile)}
 	template := strings.Replace(districtFile, "bench: {version: 1}", "bench: {version: 1}, timed: {version: 1}", 1)
@@ -156,7 +163,9 @@ func loadTimerDistricts(ctx context.Context, eng *engine.Engine) (names []string
 	return names, nil
 }
 
-// emptySweep times a sweep that finds nothing, which only reads the heads of the districts.
+// emptySweep returns the median time, in milliseconds, that the engine needs to find out that no timer is due. The
+// engine does that with a single call of Store.Districts, which says when each district's next timer may be due. So
+// emptySweep times that call.
 func emptySweep(ctx context.Context, s store.Store, districts []string) (float64, error) {
 	return medianMillis(func() error {
 		_, err := s.Districts(ctx, districts...)
@@ -164,7 +173,7 @@ func emptySweep(ctx context.Context, s store.Store, districts []string) (float64
 	})
 }
 
-// medianMillis returns the median duration of do in milliseconds.
+// medianMillis calls do 101 times, and returns the median duration in milliseconds.
 func medianMillis(do func() error) (float64, error) {
 	var all []float64
 	for range 101 {
@@ -177,8 +186,9 @@ func medianMillis(do func() error) (float64, error) {
 	return median(all), nil
 }
 
-// seedCases opens one case per district through the engine, and clones these round-robin while there are fewer than
-// total.
+// seedCases quickly creates open cases of the named procedure, spread evenly over the districts. It opens one case per
+// district through the engine. It then writes clones of those cases directly to the store, until the number of new
+// cases reaches total.
 func seedCases(
 	ctx context.Context, eng *engine.Engine, st store.Store, districts []string, procedure string, total int,
 ) error {
@@ -201,8 +211,9 @@ func seedCases(
 		if err != nil {
 			return err
 		}
-		// The three groups of measureTimers share one day's series of case numbers, and the originals of each need a
-		// number. So the clones beyond a third of the series are stored without one.
+		// Leave some clones without a case number. A district can issue only store.MaxPerSeries numbers a day, and the
+		// timer benchmark calls seedCases three times on one day. Each call uses at most a third, so that the later
+		// calls can still open cases through the engine.
 		if i/len(originals) < store.MaxPerSeries/3 {
 			clone.Row.Number.Series = original.Row.Number.Series
 		}
@@ -218,7 +229,7 @@ func seedCases(
 	return nil
 }
 
-// commitClones commits a batch, and fails unless every case of it was stored.
+// commitClones commits a batch of new cases directly to the store. It returns an error unless every case was stored.
 func commitClones(ctx context.Context, st store.Store, batch []store.Change) error {
 	outcomes, err := st.Commit(ctx, batch)
 	if err != nil {
@@ -232,7 +243,8 @@ func commitClones(ctx context.Context, st store.Store, batch []store.Change) err
 	return nil
 }
 
-// readOpenedCase returns a newly opened case as a change.
+// readOpenedCase reads the row and the journal of a newly opened case. It returns them as a store.Change, which is the
+// form that enginetest.CloneCase needs.
 func readOpenedCase(ctx context.Context, s store.Store, district string, id uuid.UUID) (c store.Change, err error) {
 	if c.Row, err = store.Case(ctx, s, district, id); err != nil {
 		return c, err

@@ -17,23 +17,26 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// YearsResult compares `motcua serve` on two databases of one ward. The short history is one quarter. The long one has
-// several years, and ends with the same quarter.
+// YearsResult shows whether years of history slow `motcua serve` down. It compares two databases that each hold one
+// district. Short has three months of cases. Long has several years of cases, and ends with the same three months.
 type YearsResult struct {
 	Short    History      `json:"short"`
 	Long     History      `json:"long"`
 	Requests []YearsRatio `json:"requests"`
 }
 
-// History describes one side of a [YearsResult].
+// History describes one of the two databases that a [YearsResult] compares, and its server.
 type History struct {
 	Cases int `json:"cases"`
 	// Peak is the server's peak memory in bytes, or null if the system does not report it.
 	Peak *int64 `json:"peak_bytes"`
 }
 
-// YearsRatio is the median time of a request on both histories, in milliseconds. Ratio is the median of long by short,
-// over pairs of requests. The first request of each kind is given apart, because no cache helps it.
+// YearsRatio compares the response time of one kind of request on a database with a short history and on one with a
+// long history. Question names the request, and times are in milliseconds.
+//
+// Short and Long are the median times. Ratio is the median of long / short over pairs of requests. FirstShort and
+// FirstLong are the times of the first request, which no cache helps.
 type YearsRatio struct {
 	Question   string  `json:"question"`
 	Short      float64 `json:"short_ms"`
@@ -50,10 +53,11 @@ const (
 	daysInYear    = 365
 )
 
-// lastDay is the morning on which both histories end.
+// lastDay is the simulated time at which both generated histories end. It is 09:00 in Viet Nam.
 var lastDay = time.Date(2026, time.December, 30, 2, 0, 0, 0, time.UTC)
 
-// yearsProcedure is procedureFile with an applicant, and with limits that a case can miss.
+// yearsProcedure is a variant of procedureFile for generating realistic history. It adds the applicant's name, and has
+// time limits that are short enough to be missed.
 //
 //i18n:keep sample
 var yearsProcedure = strings.NewReplacer(
@@ -61,7 +65,8 @@ var yearsProcedure = strings.NewReplacer(
 	"data: {", "data: {name: {type: string, personal: true, title: Họ tên | Name}, ",
 ).Replace(procedureFile)
 
-// ward is one history, with its server.
+// ward is one side of the benchmark that compares a short history of cases with a long history. It holds a database
+// with a single district (a ward), the server for that database, and an HTTP client.
 type ward struct {
 	History
 	client
@@ -71,7 +76,9 @@ type ward struct {
 	lastCase string
 }
 
-// measureYears fills both databases, and sends each request to both servers in turn.
+// measureYears measures whether years of history slow the server down, and sets report.Years. It fills one PostgreSQL
+// database with three months of cases, and another with opts.Years years. It then starts `motcua serve` on each, and
+// sends both servers the same requests.
 func measureYears(ctx context.Context, opts Options, report *Report) (err error) {
 	attachments, err := os.MkdirTemp("", "motcua-attachments-")
 	if err != nil {
@@ -97,7 +104,7 @@ func measureYears(ctx context.Context, opts Options, report *Report) (err error)
 	for i := range wards {
 		w := &wards[i]
 		w.http = &http.Client{}
-		// The two databases are unrelated, so each server gets a folder of attachments of its own.
+		// Give each server its own attachments folder, because the two databases are unrelated.
 		w.server, err = w.start(ctx, opts.Program, w.db.address(), fmt.Sprintf("%s/%d", attachments, i))
 		if err != nil {
 			return err
@@ -114,7 +121,9 @@ func measureYears(ctx context.Context, opts Options, report *Report) (err error)
 	return err
 }
 
-// compareHistories times typical requests on both wards, of which the first has the short history.
+// compareHistories times typical requests on two running servers. wards[0] must be the server with the short history of
+// cases, and wards[1] the server with the long history. The pairs parameter is how many times each request is sent to
+// each server.
 func compareHistories(ctx context.Context, wards *[2]ward, pairs int) (*YearsResult, error) {
 	requests := []struct{ name, path string }{
 		{"work list", "/"},
@@ -123,7 +132,9 @@ func compareHistories(ctx context.Context, wards *[2]ward, pairs int) (*YearsRes
 		{"week", "/city"},
 		{"process map", "/procedures/bench"},
 		{"findings", "/api/v1/reports/ward?from=2026-11-01&to=2026-11-30"},
-		{"work log", "/api/v1/work-log?month=2026-12"}, // its 13 weeks must lie within the short history
+		// This report reads 13 weeks of cases. Both histories must cover all those weeks, so that the two servers do
+		// equal work.
+		{"work log", "/api/v1/work-log?month=2026-12"},
 	}
 
 	result := new(YearsResult)
@@ -144,13 +155,15 @@ func compareHistories(ctx context.Context, wards *[2]ward, pairs int) (*YearsRes
 	return result, nil
 }
 
-// compareRequest requests a path from both wards, pairs times. CASE in the path stands for the ward's last case.
+// compareRequest sends the same GET request to two servers, and compares their response times. wards[0] has the short
+// history of cases, and wards[1] the long history. The pairs parameter is the number of requests to each server. "CASE"
+// in path is replaced with the number of that server's newest case.
 func compareRequest(ctx context.Context, wards *[2]ward, path string, pairs int) (YearsRatio, error) {
 	var millis [2][]float64
 	var ratios []float64
 	for pair := range pairs {
 		for n := range wards {
-			i := (n + pair) % len(wards) // the order alternates from pair to pair
+			i := (n + pair) % len(wards) // alternate the order in each pair
 			w := &wards[i]
 			began := time.Now()
 			if err := w.send(ctx, w.token, http.MethodGet, strings.Replace(path, "CASE", w.lastCase, 1), ""); err != nil {
@@ -171,8 +184,11 @@ func compareRequest(ctx context.Context, wards *[2]ward, path string, pairs int)
 	}, nil
 }
 
-// fill runs the ward for some days up to lastDay. Days and cases are counted backwards from there, so that histories of
-// any length end alike.
+// fill creates a district in w's database, and simulates the given number of days of casework. It also sets w.token to
+// an API token for the measured requests.
+//
+// Every history ends on the same date, lastDay, and its cases are numbered backwards from there. A short and a long
+// history therefore end with identical cases.
 func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress) error {
 	st, err := w.db.open(ctx)
 	if err != nil {
@@ -189,13 +205,14 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 		return err
 	}
 
-	// binh sends the measured requests, and is made an auditor so as to read the reports of the whole ward.
+	// The officer "binh" sends the measured requests, and needs the auditor role to read the reports of the whole
+	// district.
 	addAuditor := strings.NewReplacer("[checker]}", "[checker, auditor]}", "roles: {", "roles: {auditor: [office], ")
 	if err := loadDistrict(ctx, eng, "ward", addAuditor.Replace(districtFile)); err != nil {
 		return err
 	}
 
-	agenda := map[int][]plannedTransition{} // by the number of days before lastDay
+	agenda := map[int][]plannedTransition{} // keyed by the number of days before lastDay
 	for ago := days - 1; ago >= 0; ago-- {
 		if err := w.runDay(ctx, eng, ago, casesPerYear, agenda); err != nil {
 			return err
@@ -216,8 +233,11 @@ func (w *ward) fill(ctx context.Context, days, casesPerYear int, steps *progress
 	return err
 }
 
-// runDay does the work of the day that is ago days before lastDay: the planned moves, the new cases, and then the
-// engine's background work.
+// runDay simulates one day of casework. It advances the clock, makes the transitions that are planned for the day,
+// opens the day's new cases, and runs the engine's background work.
+//
+// Days are counted backwards from the end of the simulation, and ago is this day's number. The agenda maps such numbers
+// to planned transitions. runDay adds the future transitions of the new cases to it.
 func (w *ward) runDay(
 	ctx context.Context, eng *engine.Engine, ago, casesPerYear int, agenda map[int][]plannedTransition,
 ) error {
@@ -245,9 +265,13 @@ type plannedTransition struct {
 	event, officer string
 }
 
-// receive opens the nth case and plans its moves. One case in five needs a supplement. One in twenty is granted only
-// after twelve days, which is late unless holidays intervene. A move that is planned for after lastDay is never made,
-// so the newest cases stay open.
+// receive opens the nth simulated case, and plans the case's future transitions by adding them to agenda. Days are
+// counted backwards from the end of the simulation: ago is today's number, and the keys of agenda use the same
+// numbering.
+//
+// In one case out of five, the office asks for more documents. One case out of twenty takes twelve days, which is late
+// unless holidays intervene. A transition that falls after the end of the simulation is never made, so the newest cases
+// stay open.
 func (w *ward) receive(ctx context.Context, eng *engine.Engine, n, ago int, agenda map[int][]plannedTransition) error {
 	application := opening("bench")
 	application.Input["name"] = applicantName(n)
@@ -274,7 +298,8 @@ func (w *ward) receive(ctx context.Context, eng *engine.Engine, n, ago int, agen
 	return nil
 }
 
-// applicantName returns the name in the nth case. A name recurs after 13 × 17 × 29 = 6,409 cases.
+// applicantName returns a made-up Vietnamese name for the applicant of case n. The names repeat after 13 × 17 × 29 =
+// 6,409 cases.
 //
 //i18n:keep sample
 func applicantName(n int) string {
