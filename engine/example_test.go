@@ -91,7 +91,8 @@ func Example() {
 	// «Time limit for certification» ran out on 16/11/2026 17:00; an overrun of 71 h 15 min of working time is charged to Public administration service centre
 }
 
-// One command for several cases. A refusal stops no other case, and the id makes the batch safe to send again.
+// DoEach sends one command to several cases. If one case refuses it, the others are not affected. The ID makes the
+// batch safe to send again.
 func ExampleClient_DoEach() {
 	ctx := context.Background()
 	eng, err := engine.Open(ctx, engine.Config{
@@ -119,7 +120,7 @@ func ExampleClient_DoEach() {
 		},
 	}
 
-	// Each case joins the batch with its Base, which ties the move to the case as the officer saw it.
+	// Each case joins the batch with its ETag, which ties the transition to the case as the officer saw it.
 	batch := engine.Batch{Command: engine.Command{ID: "form 4711", Event: "submit"}}
 	for _, key := range []string{"A-1", "A-2", "A-3"} {
 		_, err := diep.OpenCase(ctx, engine.Opening{Procedure: "certified-copy", Key: key, Command: application})
@@ -129,7 +130,7 @@ func ExampleClient_DoEach() {
 		batch.Cases = append(batch.Cases, engine.BatchCase{Ref: key, IfMatch: seen.ETag})
 	}
 
-	// A-2 moves before the batch is sent, so its Base is out of date.
+	// A-2 moves before the batch is sent, so its ETag is out of date.
 	_, err = diep.Do(ctx, "A-2", engine.Command{Event: "submit"})
 	check(err)
 
@@ -150,7 +151,7 @@ func ExampleClient_DoEach() {
 	// A-3 has entry 2
 }
 
-// A procedure as Go values, begun from the events of looplab/fsm.
+// A procedure can be defined in Go instead of YAML. This one starts from the events of looplab/fsm.
 func ExampleConfig_definitions() {
 	licence := procedure.FromEvents("check", fsm.Events{
 		{Name: "grant", Src: []string{"check"}, Dst: "granted"},
@@ -226,8 +227,8 @@ func ExampleClient_OpenCase() {
 	// due Wednesday 17:00
 }
 
-// A move with an ID takes effect once, however often it is sent. A move that the procedure does not allow is refused
-// with a reason.
+// A command with an ID takes effect once, however often it is sent. A transition that the procedure does not allow is
+// refused with a reason.
 func ExampleClient_Do() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{})
@@ -319,7 +320,7 @@ func ExampleEngine_On() {
 	// PP-1 has moved on
 }
 
-// InTx writes the program's own rows in the transaction of a move. Both commit, or neither does.
+// InTx writes the program's own rows in the transaction of a command. Both commit, or neither does.
 func ExampleCommand_inTx() {
 	ctx := context.Background()
 	dir, err := os.MkdirTemp("", "motcua-example")
@@ -361,7 +362,8 @@ func ExampleCommand_inTx() {
 	// Output: 4500 pence charged
 }
 
-// Scans are uploaded first, and a command then names them. The move that follows is safe to send twice.
+// Scans are uploaded first, and the command that opens the case then names them. The command that follows is safe to
+// send twice.
 func ExampleClient_Upload() {
 	leave := inEmptyFolder()
 	defer leave()
@@ -404,7 +406,7 @@ func ExampleClient_Upload() {
 	usual := seen.Next[0] // the usual move comes first
 	fmt.Println(usual.Event, usual.Title, usual.Possible)
 
-	// Base ties the move to the case as the officer saw it, and ID lets the engine recognise the repeat.
+	// IfMatch ties the transition to the case as the officer saw it, and ID lets the engine recognise the repeat.
 	submit := engine.Command{ID: "form 4711", Event: "submit", IfMatch: seen.ETag}
 	for range 2 {
 		result, err := diep.Do(ctx, seen.Number, submit)

@@ -1,6 +1,6 @@
 package annex_test
 
-// The tests of this package see only what a caller sees. Their expected values were worked out by hand.
+// The tests of this package use only the exported API. Their expected values were worked out by hand.
 
 import (
 	"cmp"
@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// options are those of an officer who names the decision, and nothing else.
+// options sets only the language and the legal decision that issued the annex.
 var options = annex.Options{Lang: i18n.EN, Decision: "21/QĐ-UBND ngày 12/01/2026"}
 
 func must(t testing.TB, err error) {
@@ -64,7 +64,7 @@ func rowWith(t testing.TB, report *annex.Report, text string) *annex.Row {
 	return nil
 }
 
-// questions lists the doubts of a report in alphabetical order, as in "actor [4]; sum [9 20]".
+// questions lists the code and the lines of each question in a report, sorted, as in "actor [4]; sum [9 20]".
 func questions(report *annex.Report) string {
 	var list []string
 	for _, question := range report.Questions {
@@ -146,8 +146,8 @@ func compile(t testing.TB, p annex.Procedure) *procedure.Machine {
 	return machine
 }
 
-// checkNoEarlyResult follows every path through a procedure, whatever its guards say. It fails if one issues the result
-// or ends as done before the step at a line has made its move.
+// checkNoEarlyResult follows every path through a procedure, ignoring guards. It fails the test if a path issues the
+// result or ends as done before the step at the given line of the annex has been completed.
 func checkNoEarlyResult(t *testing.T, p annex.Procedure, line int) {
 	t.Helper()
 	machine := compile(t, p)

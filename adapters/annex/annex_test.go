@@ -27,7 +27,7 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// The rows of a plain annex, and what describe says of it.
+// The rows of a minimal annex, and the line that describe returns for that annex.
 const (
 	title = "1. Thủ tục cấp phép (Mã TTHC: 1.000001)\n"
 	head  = "TT;Nội dung công việc;Trách nhiệm;Thời gian\n"
@@ -48,8 +48,8 @@ func imported(t testing.TB, content string) *Report {
 	return report
 }
 
-// describe returns a line for each procedure, each open doubt and each part that is left out. A star marks the deciding
-// step, and "lv" stands for "làm việc".
+// describe returns a line for each procedure, each unanswered question and each part that was left out. A star marks
+// the deciding step, and "lv" abbreviates "làm việc" (working).
 func describe(report *Report) (lines []string) {
 	for _, p := range report.Procedures {
 		line := fmt.Sprintf("%d %s, %s", p.Line, p.Title, p.Sums[0].Total)
@@ -90,7 +90,7 @@ func describeStep(step Step) string {
 	return text
 }
 
-// check compares what describe says of a report with the lines wanted.
+// check fails the test unless describe returns the lines in want.
 func check(t *testing.T, report *Report, want ...string) {
 	t.Helper()
 	if got := describe(report); !slices.Equal(got, want) {
@@ -98,7 +98,8 @@ func check(t *testing.T, report *Report, want ...string) {
 	}
 }
 
-// checkAnnexes runs a test for each annex, which is followed by the lines wanted.
+// checkAnnexes runs a subtest for each element of cases. The first string of an element is the annex, and the others
+// are the lines that describe must return.
 func checkAnnexes(t *testing.T, cases map[string][]string) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) { check(t, imported(t, c[0]), c[1:]...) })
@@ -123,7 +124,7 @@ func wordFile(t testing.TB, body string) string {
 	return zipOf(t, "word/document.xml", "word/document.xml", "<w:document><w:body>"+body+"</w:body></w:document>")
 }
 
-// markUp wraps each row and each cell of a text with semicolons.
+// markUp converts semicolon-separated text to markup, by wrapping each row and each cell.
 func markUp(text, row, cell string) string {
 	var rows string
 	for line := range strings.Lines(text) {
@@ -281,8 +282,8 @@ func TestImportRejectsHostileFilesWithReadableError(t *testing.T) {
 	}
 }
 
-// FuzzRead checks that any text, also as the body of a Word file, gets an error in words or a
-// report that says something, and that whatever is written compiles.
+// FuzzRead checks that any text, alone or as the body of a Word file, yields a readable error or a report that is not
+// empty. Every generated procedure must compile.
 func FuzzRead(f *testing.F) {
 	f.Add(plain+"b) Trường hợp \"x\": |\n"+head+"I;Xã;;\n"+one+";Ký;Chủ tịch;\n"+total, false)
 	f.Add(strings.ReplaceAll(plain, ";", "\t"), false)

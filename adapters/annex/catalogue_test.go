@@ -50,14 +50,16 @@ func TestTheCatalogueIsLoadedFromAStore(t *testing.T) {
 	first := read(goats, decision).Text
 	publish(first)
 
-	// Like a comment, the key annex is in no hash. So this is the same definition, and the stored file stays.
+	// The "annex" key is not hashed. Publishing the file without it therefore gives the same definition, and does not
+	// replace the stored file.
 	file, _, _ := bytes.Cut(first, []byte("annex: |"))
 	publish(file)
 	if again := read(goats, decision); !again.IsUnchanged || !bytes.Equal(again.Text, first) {
 		t.Fatalf("the same annex gives\n%s", again.Text)
 	}
 
-	// A version that names no decision and runs nowhere is only a draft. It takes a number, but is not amended.
+	// A version that cites no decision and that no district has adopted is a draft. It uses up a version number, but
+	// the import does not base an amendment on it.
 	draft := strings.NewReplacer("version: 1", "version: 2\nfee: 5000", `decision: "`+decision+`"`, "basis: [Luật]")
 	publish([]byte(draft.Replace(string(first))))
 

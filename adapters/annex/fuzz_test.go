@@ -37,8 +37,8 @@ func seedWorksheet(f *testing.F) string {
 	return string(report.Worksheet.csv())
 }
 
-// checkImport checks that a file gets an error in words, or else that each procedure compiles and that its worksheet
-// builds the same procedures again from either format.
+// checkImport checks that a file is either rejected with a readable error, or yields procedures that compile. Importing
+// the resulting worksheet, in either file format, must give the same procedures.
 func checkImport(t *testing.T, content string) {
 	opts := Options{Lang: i18n.VI, Accept: true}
 	report, err := Read(t.Context(), []byte(content), opts)
@@ -75,7 +75,8 @@ func allTexts(report *Report) []byte {
 	return texts
 }
 
-// FuzzWorksheet imports a worksheet in CSV. The heading is fixed, or most inputs would be read as an annex.
+// FuzzWorksheet imports a worksheet in CSV. The heading row is not fuzzed, because otherwise most inputs would be read
+// as an annex.
 func FuzzWorksheet(f *testing.F) {
 	for _, text := range []string{seedWorksheet(f), string(answeredSheet().csv())} {
 		_, rows, _ := strings.Cut(text, "\n")
@@ -85,8 +86,8 @@ func FuzzWorksheet(f *testing.F) {
 	f.Fuzz(func(t *testing.T, rows string) { checkImport(t, sheetHeading+rows) })
 }
 
-// FuzzWorkbook imports the XML of a worksheet's rows. It packs them itself, because a mutated archive only fails its
-// checksum.
+// FuzzWorkbook fuzzes the XML of a worksheet's rows. It builds the ZIP archive itself, because a mutated archive would
+// merely fail its checksum.
 func FuzzWorkbook(f *testing.F) {
 	var seed strings.Builder
 	_, rows, _ := strings.Cut(seedWorksheet(f), "\n")

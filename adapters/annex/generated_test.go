@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-// knownAnnex is an annex whose right reading is known.
+// knownAnnex describes an invented annex. Tests print it in many layouts, and compare the import with this description.
 type knownAnnex struct {
 	heading    string
 	level      string
@@ -133,7 +133,7 @@ func workingHours(t *testing.T, text string) float64 {
 	}
 }
 
-// seeds returns how many layouts a test tries: all, or a tenth of them in the everyday run.
+// seeds returns how many layouts a test tries: all of them if testenv.Full is set, and otherwise a tenth.
 func seeds(all uint64) uint64 {
 	if !testenv.Full {
 		return all / 10
@@ -163,7 +163,7 @@ func TestImportRecoversKnownProceduresFromAnyTableLayout(t *testing.T) {
 	}
 }
 
-// A damage changes the lines of an annex at the index of a step, as typists and converters from PDF do.
+// A damage corrupts an annex near the step at lines[at], as a typist or a PDF converter might.
 type damage func(l layout, lines []printed, at int) []printed
 
 var damages = map[string]damage{
@@ -218,7 +218,8 @@ var damages = map[string]damage{
 	},
 }
 
-// cutRow removes the second half of the words in some cells of a row, and returns a row that has them.
+// cutRow splits a row in two. It removes the second half of the words from the given columns, and returns a new row
+// with those words.
 func cutRow(row *printed, columns ...int) printed {
 	rest := printed{part: partStep}
 	for _, column := range columns {
@@ -230,8 +231,8 @@ func cutRow(row *printed, columns ...int) printed {
 	return rest
 }
 
-// The import need not repair a damaged annex. But whatever it writes must be right, and it must not keep quiet if it
-// writes less than the annex has.
+// The import need not repair a damaged annex. But every procedure that it generates must be correct, and it must not
+// omit anything silently.
 func TestDamagedAnnexIsImportedCorrectlyOrReported(t *testing.T) {
 	for name, damage := range damages {
 		t.Run(name, func(t *testing.T) {

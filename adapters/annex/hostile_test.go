@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// repeated is a piece of XML and how often it stands in a part.
+// repeated is a piece of XML and the number of times to write it.
 type repeated struct {
 	xml   string
 	times int
@@ -82,7 +82,7 @@ func docxCell(properties, text string) string {
 
 const sheetHeading = "line,key,kind,at,owner,decides,issues,checked,question\n"
 
-// allocated reads a file, and returns how many bytes that allocated, including those that were freed again.
+// allocated imports a file and returns the total number of bytes allocated, including those that were freed again.
 func allocated(content string) (size uint64, err error) {
 	file := []byte(content)
 	var before, after runtime.MemStats
@@ -163,10 +163,10 @@ const (
 	markedHeading = sheetHeading + ",,heading,,,,,,," + tableHeading + ",,columns,,,,,,,number,duty,actor,time\n"
 )
 
-// marked returns a row of a worksheet with a kind and the cells of the annex.
+// marked returns a CSV row of a worksheet, with the given kind and the given cells of the annex.
 func marked(kind Kind, cells string) string { return ",," + string(kind) + ",,,,,,," + cells + "\n" }
 
-// Work that grows with the square of the rows would allocate 16 times as much for 4 times as many.
+// A quadratic algorithm would allocate 16 times as much memory for 4 times as many rows.
 func TestImportAllocationsGrowLinearlyWithFileSize(t *testing.T) {
 	testenv.NeedFull(t)
 	const step = "1,Ký,Chủ tịch,1 ngày\n"
@@ -198,7 +198,8 @@ func TestImportAllocationsGrowLinearlyWithFileSize(t *testing.T) {
 	}
 }
 
-// The rules that try rows against each other allocate nothing, so their bound is shown by the number of rows.
+// The rules that compare rows with each other allocate nothing, so allocations do not reveal their cost. This test
+// checks instead that the number of rows is limited.
 func TestRowsOfATableAreBounded(t *testing.T) {
 	start := markedHeading + marked(KindTitle, "1. Cấp phép")
 	step := marked(KindStep, "1,Ký,Chủ tịch,1 ngày")

@@ -52,8 +52,9 @@ func TestSampleMeetingEveryStepLimitMeetsTotalLimit(t *testing.T) {
 	}
 }
 
-// checkRowsKeepTotals checks that a case is on time if everybody acts at their last minute, and that no step falls due
-// outside office hours. It leaves out tables with a wait or a row without a time, and returns how many it checked.
+// checkRowsKeepTotals checks that a case is on time if every step is completed at its deadline, and that no step falls
+// due outside office hours. It skips tables that have a wait or a row without a time limit, and returns the number of
+// tables checked.
 //
 // Cases start at every 97th office hour of 2026, with a different offset for each table. With MOTCUA_EVERY_HOUR=1 they
 // start at every office hour.
@@ -93,7 +94,8 @@ func checkRowsKeepTotals(t *testing.T, reports map[string]*annex.Report) (tables
 	return tables
 }
 
-// staffFor returns a district in which the officers "an" and "binh" have every role of a procedure, except its offices.
+// staffFor returns an organisation in which the officers "an" and "binh" have every role of a procedure, except the
+// roles that stand for other offices.
 func staffFor(t *testing.T, m *procedure.Machine) *organisation.Timeline {
 	file := organisation.File{Units: []organisation.Unit{{ID: "office"}}}
 	var roles []string
@@ -109,7 +111,8 @@ func staffFor(t *testing.T, m *procedure.Machine) *organisation.Timeline {
 	return office
 }
 
-// actAtTheLastMinute ends each step of a case when it is due, and returns what went wrong, or "".
+// actAtTheLastMinute runs a case and completes each step at its deadline. It returns a description of what went wrong,
+// or "".
 func actAtTheLastMinute(t *testing.T, m *procedure.Machine, cal *calendar.Calendar, office *organisation.Timeline, now time.Time) string {
 	c, event := &casefile.Case{ID: "1", District: "d"}, journal.EventOpen
 	for {

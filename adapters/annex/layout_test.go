@@ -13,9 +13,10 @@ import (
 	"testing"
 )
 
-// This file prints known procedures as provinces might. generated_test.go imports them again.
+// This file prints invented procedures in the various layouts that provinces use. The tests in generated_test.go import
+// the results.
 
-// The columns of a printed table. The last is one that the import has no use for.
+// The columns of a printed table. The import ignores the last column.
 const (
 	numberColumn = iota
 	dutyColumn
@@ -52,7 +53,7 @@ func randomLayout(seed uint64) layout {
 	columns := []int{dutyColumn, actorColumn, timeColumn}
 	random.Shuffle(len(columns), func(i, j int) { columns[i], columns[j] = columns[j], columns[i] })
 	if random.IntN(2) == 0 {
-		// Of two columns of free text, the first is taken for the duty.
+		// The import treats the first column of free text as the duty, so the product must come after the duty.
 		afterDuty := slices.Index(columns, dutyColumn) + 1
 		columns = slices.Insert(columns, afterDuty+random.IntN(len(columns)-afterDuty+1), productColumn)
 	}
@@ -85,7 +86,7 @@ const (
 type printed struct {
 	part      part
 	paragraph string                    // the text of a line outside the table; "" in a row
-	cells     [productColumn + 1]string // by meaning, whatever their order on the page
+	cells     [productColumn + 1]string // indexed by the column constants, not by the order on the page
 	indent    int                       // empty cells before the first
 }
 

@@ -12,7 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Each test here follows an officer from an annex, through her answers, to the procedures.
+// Each test in this file does what an officer would: it imports an annex, answers the questions, and checks the
+// resulting procedures.
 
 func TestOneTableHoldsSeveralProceduresAndTheirCases(t *testing.T) {
 	report := read(t, `THỦ TỤC CẤP XÃ VỀ CHỢ

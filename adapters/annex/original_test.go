@@ -17,7 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// originalCase is what two readers found in one case of the original annex. Its numbers are lines.
+// originalCase holds the expected values for one variant (a "case") of a procedure in the real annex. They were found
+// by reading the annex, not by the import. All integers are line numbers.
 type originalCase struct {
 	No          string
 	Line        int
@@ -38,7 +39,8 @@ type originalWait struct {
 	Within string
 }
 
-// readOriginal imports the Word annex of a province's 26 land procedures for communes, and returns its right values.
+// readOriginal imports a real annex in Word format, with a province's 26 land procedures for communes. It returns the
+// report and the expected values.
 func readOriginal(t *testing.T) (*annex.Report, []originalCase) {
 	name := testenv.Shared(t, "definitions/annexes") + "/quang-ninh-295-communes"
 	content, err := os.ReadFile(name + ".docx")
@@ -80,8 +82,8 @@ func answerOriginal(report *annex.Report) {
 	}
 }
 
-// The tests of the engine, the editor and the whole program import questions.csv in place of a real annex. The only
-// kind of question that it lacks here, [annex.QuestionAmends], needs a catalogue.
+// The tests of the engine, the editor and the whole program import questions.csv in place of a real annex. The file
+// raises every kind of question except [annex.QuestionAmends], which needs a catalogue.
 func TestInventedAnnexAsksEachKindOfQuestion(t *testing.T) {
 	content, err := os.ReadFile("testdata/questions.csv")
 	must(t, err)
@@ -96,8 +98,8 @@ func TestInventedAnnexAsksEachKindOfQuestion(t *testing.T) {
 func TestSampleAnnexAsksFiveQuestions(t *testing.T) {
 	report, _ := readOriginal(t)
 
-	// They are about the division and its head, a step that names nobody, the second column of times, and case 11,
-	// whose remote steps take 20 days of 15.
+	// The questions concern the division, its head, a step without an actor, the second column of times, and case 11.
+	// In remote areas the steps of case 11 add up to 20 days, although its total is 15.
 	equal(t, "the questions", questions(report), "actor [10]; actor [11]; actor [409]; column [5]; sum [264]")
 	equal(t, "procedures withheld", report.Withheld(), 26)
 	equal(t, "parts left out", len(report.LeftOut), 0)
@@ -125,7 +127,7 @@ func TestSampleAnnexImportsAsExpectedProcedures(t *testing.T) {
 			equal(t, "the level", answered.Procedures[i].Level, "commune")
 			checkNoEarlyResult(t, answered.Procedures[i], want.Decides)
 
-			// The guess alone was right, except for the office of the step that names nobody.
+			// Even without answers the import guessed correctly, except for the office of the step without an actor.
 			before := factsOf(guessed, guessed.Procedures[i])
 			before.No = want.No
 			before.LandOffice = got.LandOffice
@@ -134,7 +136,7 @@ func TestSampleAnnexImportsAsExpectedProcedures(t *testing.T) {
 	}
 }
 
-// factsOf describes an imported procedure as the readers described the cases of the original annex.
+// factsOf converts an imported procedure to an originalCase, for comparison with the expected values.
 func factsOf(report *annex.Report, p annex.Procedure) originalCase {
 	facts := originalCase{Line: p.Line, Total: totalOf(p), RemoteTotal: p.TotalIn["remote"]}
 	for _, index := range p.Rows {
@@ -202,8 +204,8 @@ func TestSampleLostOrRepeatedStepWithholdsItsProcedure(t *testing.T) {
 	}
 }
 
-// printWithoutQuestions prints the rows of a case of the original annex with tabs, and without the causes of its five
-// questions. It also returns the indexes of the steps that have a time.
+// printWithoutQuestions returns the rows of one procedure of the real annex as tab-separated lines, edited so that they
+// raise none of the five questions. It also returns the indexes of the steps that have a time limit.
 func printWithoutQuestions(report *annex.Report, p annex.Procedure) (lines []string, timed []int) {
 	unknownDivision := regexp.MustCompile("(?i)cơ quan chuyên môn về nông nghiệp và môi trường")
 	for _, index := range p.Rows {

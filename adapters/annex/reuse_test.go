@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// registry imports annexes as an officer does, and keeps what is published.
+// registry simulates a catalogue over several years. It imports annexes and stores the published procedure files, so
+// that later imports can amend them.
 type registry struct {
 	*testing.T
 	files map[string][]byte // the last version of each procedure
@@ -43,7 +44,8 @@ func (r *registry) read(content string) *Report {
 	return report
 }
 
-// publish reads the worksheet of a report, which must have no doubt left, and publishes its procedures. A year passes.
+// publish imports the worksheet of a report, publishes its changed procedures, and advances the year. It fails the test
+// if a question is still unanswered.
 func (r *registry) publish(corrected *Report) *Report {
 	r.Helper()
 	content, err := corrected.Worksheet.File("w.csv", i18n.EN)
@@ -70,14 +72,15 @@ func (r *registry) put(name string, file []byte) {
 	r.files[name] = file
 }
 
-// editByHand replaces texts in the first published file, outside its key annex.
+// editByHand applies edits (see changed) to the first published file, but not to the value of its "annex" key.
 func (r *registry) editByHand(edits ...string) {
 	r.Helper()
 	file, rows, _ := strings.Cut(string(r.files[r.names[0]]), "annex: |")
 	r.files[r.names[0]] = []byte(r.changed(file, edits...) + "annex: |" + rows)
 }
 
-// changed applies pairs of an old and a new text.
+// changed returns text with edits applied. The edits are pairs of an old and a new string. It fails the test if an old
+// string is missing.
 func (r *registry) changed(text string, edits ...string) string {
 	r.Helper()
 	for edit := range slices.Chunk(edits, 2) {
@@ -89,7 +92,7 @@ func (r *registry) changed(text string, edits ...string) string {
 	return text
 }
 
-// index returns that of the first row with a cell that begins with a text.
+// index returns the index of the first row that has a cell beginning with text.
 func (r *registry) index(report *Report, text string) int {
 	r.Helper()
 	begins := func(cell string) bool { return strings.HasPrefix(cell, text) }
@@ -105,7 +108,7 @@ func (r *registry) row(report *Report, text string) *Row {
 	return &report.Worksheet.Rows[r.index(report, text)]
 }
 
-// wantQuestions compares the sorted codes of the doubts.
+// wantQuestions fails the test unless the sorted codes of the report's questions match want.
 func (r *registry) wantQuestions(report *Report, want string) {
 	r.Helper()
 	var codes []string
@@ -130,7 +133,7 @@ func (r *registry) wantNoChange(annex string) {
 	}
 }
 
-// checkAll accepts every row that has a doubt.
+// checkAll accepts the import's guess for every row that has a question.
 func checkAll(report *Report) *Report {
 	for _, question := range report.Questions {
 		for _, i := range question.Rows {
@@ -156,7 +159,7 @@ const (
 	goatsSign    = "B4;Ký thẻ;Chủ tịch UBND xã;1 ngày\n"
 	goatsTotal   = "Tổng thời gian;;;6 ngày làm việc\n"
 
-	// goats is an annex that raises no doubt.
+	// goats is an annex that raises no question.
 	goats = "THỦ TỤC HÀNH CHÍNH CẤP XÃ\n" + goatsTitle + goatsHeading +
 		"B1;Nhận hồ sơ;Bộ phận Một cửa;1 ngày\n" + goatsCount + "B3;Soát xét thẻ;Lãnh đạo Phòng Kinh tế;1 ngày\n" +
 		goatsSign + goatsTotal
@@ -222,12 +225,13 @@ func TestAnsweredQuestionIsAskedAgainOnlyIfItsSubjectChanges(t *testing.T) {
 	)
 	withRemark := []string{goatsSign, remark + goatsSign}
 	withWrongTotal := []string{"6 ngày làm", "9 ngày làm"}
-	// Work after the signer makes the guess propose that later step, and ask. The officer chooses the signer.
+	// If work follows the signer's step, the import proposes that later step as the deciding step, and asks. The
+	// officer chooses the signer's step.
 	withLateStep := []string{goatsSign, goatsSign + consult, "6 ngày làm", "8 ngày làm"}
 
 	for name, c := range map[string]struct {
 		first, next []string // edits of goats, and then of the result
-		want        string   // the doubts about the amendment
+		want        string   // the questions that the amendment must raise
 		decides     string   // how the duty of its deciding step begins
 	}{
 		"not on a row, if another changes":  {withRemark, []string{"3 ngày", "2 ngày", "6 ngày", "5 ngày"}, "", "Ký"},
@@ -436,7 +440,8 @@ func TestManualEditsSurviveReimportUnlessAnnexChangesSameKey(t *testing.T) {
 		t.Errorf("lost %q, want the time of the count", p.Lost)
 	}
 
-	// Open cases migrate by the names of their steps. The rows of version 2 would name the reworded step otherwise.
+	// Step names must stay the same, because open cases are migrated by name. A reworded step must not get a new name
+	// from its new text.
 	r.publish(next)
 	third := r.read(r.changed(goats, "Soát xét thẻ", "Duyệt dự thảo")).Procedures[0]
 	for i, step := range before.Steps {
@@ -516,7 +521,7 @@ steps:
   file: {owner: clerk, within: 2 ngày, duty: Vào sổ}
   sign: {owner: signer, within: 1 ngày, duty: Ký duyệt, decides: true}
 `
-	// Rows that cannot be read count as none.
+	// An "annex" key that cannot be parsed is treated as absent.
 	for _, rows := range []string{"", "annex: '\"not, CSV'\n"} {
 		r := newRegistry(t)
 		r.put("goats", []byte(byHand+rows))

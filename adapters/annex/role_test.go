@@ -8,7 +8,7 @@ import (
 )
 
 func TestActorTextIsParsedIntoOfficeAndRole(t *testing.T) {
-	// The office, the role, and "?" if the import has to ask.
+	// Each expected value has the office, a slash, the role, and "?" if the import must ask a question.
 	for written, want := range map[string]string{
 		"Bộ phận TN&TKQ của Sở tại Trung tâm PVHCC tỉnh": "/one_stop",
 		"Chuyên viên Phòng Kinh tế, Hạ tầng và Đô thị":   "/officer@kinh_te",
@@ -103,7 +103,8 @@ func TestPhaseHeadingDoesNotChangeAdministrativeLevel(t *testing.T) {
 	}
 }
 
-// In each table, "*" marks a step that decides beyond doubt, and "?" one that is proposed with a question.
+// In each table, "*" marks a step that the import chooses as the deciding step without asking, and "?" marks a step
+// that it proposes in a question.
 func TestTheLastSignerDecidesIfOnlyDeliveryFollows(t *testing.T) {
 	const (
 		examined = "Nhận;Một cửa;1 > Xét;Chuyên viên;1 > "

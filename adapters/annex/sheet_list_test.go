@@ -194,7 +194,7 @@ func TestRepealedProcedureIsNeverImported(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			wantRows(t, readList(t, top+test.rest, Options{}), "Đào giếng", test.want)
 
-			// Nor may the row amend a published procedure, for which it would need no time limit.
+			// The repealed row must not amend a published procedure either, although an amendment needs no time limit.
 			opts := Options{}
 			opts.Catalogue.add(readList(t, printedHeading+fillRow, opts).Procedures[0].Text, 2, true)
 			wantRows(t, readList(t, top+test.rest, opts), "Đào giếng", test.want)

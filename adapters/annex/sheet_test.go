@@ -19,7 +19,7 @@ const (
 		"20.000 đồng;\"Đơn xin thẻ\nẢnh đàn dê\"\n"
 )
 
-// wantParts fails unless a file has each part, apart from quotation marks.
+// wantParts fails the test unless file contains each of the parts. Quotation marks are ignored.
 func wantParts(t *testing.T, file []byte, parts ...string) {
 	t.Helper()
 	for _, part := range parts {

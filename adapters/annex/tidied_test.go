@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-// decidingLines gives, for the line of each tidied table's title, the line of the row that decides. A reader wrote them
-// down without seeing what the import proposes. Do not change one to suit the import.
+// decidingLines maps the line of each table's title to the line of its deciding step, by file. The values were written
+// down without seeing the import's proposals. Do not change a value to suit the import.
 var decidingLines = map[string]map[int]int{
 	"bac-ninh-1490": {1: 13},
 	"bac-ninh-1582": {1: 13, 17: 29, 33: 41, 45: 57, 61: 73, 77: 89},
@@ -44,7 +44,7 @@ var decidingLines = map[string]map[int]int{
 	"vinh-long-2682": {1: 6},
 }
 
-// tidiedTable is what was read from a table by other means than the import.
+// tidiedTable holds the expected values for one table. They were obtained without the import.
 type tidiedTable struct {
 	Line  int
 	Codes []string
@@ -90,7 +90,8 @@ func TestSampleTidiedTablesImportAsExpectedProcedures(t *testing.T) {
 	}
 }
 
-// checkTidiedTable compares one procedure of a report with its facts. decidingLine is 0 if nobody has written it down.
+// checkTidiedTable compares one procedure of a report with its expected values. decidingLine is 0 if the deciding step
+// is not known.
 func checkTidiedTable(t *testing.T, report *annex.Report, want tidiedTable, decidingLine int) {
 	i := slices.IndexFunc(report.Procedures, func(p annex.Procedure) bool { return p.Line == want.Line })
 	if i < 0 {

@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// answeredSheet has every kind of mark, and texts that a spreadsheet would like to take for numbers or formulas.
-// In a file, Rows[i] is in row i+2.
+// answeredSheet returns a worksheet with every kind of annotation, and with texts that a spreadsheet program could
+// mistake for numbers or formulas. In a file, Rows[i] is in row i+2.
 func answeredSheet() *Worksheet {
 	return &Worksheet{Rows: []Row{
 		{Line: 4, Key: "k1", Kind: KindActor, At: "commune", Owner: "officer@kinh_te", Cells: []string{"Đầu mối"}},
@@ -39,7 +39,7 @@ func fileOf(t testing.TB, w *Worksheet, name string, lang i18n.Lang) []byte {
 	return content
 }
 
-// checkReadsAs fails unless the file is a worksheet with the rows of want, apart from their doubts.
+// checkReadsAs fails the test unless content is a worksheet with the rows of want. Questions are not compared.
 func checkReadsAs(t *testing.T, content []byte, want *Worksheet) {
 	t.Helper()
 	got, isWorksheet, err := readWorksheet(content)
@@ -107,7 +107,7 @@ func TestWorksheetCSVIsEnglishAndHasNoFormula(t *testing.T) {
 	}
 }
 
-// Officers keep workbooks, so these words must stay readable.
+// Officers keep their workbooks, so later releases must still accept these words.
 func TestWorkbookIsInVietnamese(t *testing.T) {
 	book, sheet := openWorkbook(t, i18n.VI)
 	rows, err := book.GetRows(sheet)
@@ -132,7 +132,7 @@ func TestWorkbookHasFrozenHeadingHighlightsAndDropDownLists(t *testing.T) {
 		t.Errorf("the heading is not frozen: %+v", panes)
 	}
 
-	// J6 is "01", O6 is "=1+1", K8 has a doubt, and M20 is in a row that the officer may add.
+	// J6 is "01", O6 is "=1+1", K8 has a question, and M20 is in a row that the officer may add.
 	for cell, isTinted := range map[string]bool{"J6": false, "O6": false, "K8": true, "M20": false} {
 		formula, err := book.GetCellFormula(sheet, cell)
 		must(t, err)

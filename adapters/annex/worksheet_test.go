@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// rowAt returns the first row of the annex that has a line.
+// rowAt returns the first worksheet row for the given line of the annex, skipping rows of KindActor.
 func rowAt(t *testing.T, report *Report, line int) *Row {
 	t.Helper()
 	i := slices.IndexFunc(report.Worksheet.Rows, func(r Row) bool { return r.Line == line && r.Kind != KindActor })
@@ -18,7 +18,7 @@ func rowAt(t *testing.T, report *Report, line int) *Row {
 	return &report.Worksheet.Rows[i]
 }
 
-// reimported returns the report of the worksheet of a report, as it stands now.
+// reimported saves the worksheet of a report, with any changes that the test has made, and imports that file.
 func reimported(t *testing.T, report *Report) *Report {
 	t.Helper()
 	file, err := report.Worksheet.File("w.csv", i18n.EN)

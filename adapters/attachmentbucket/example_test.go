@@ -14,7 +14,7 @@ func ExampleNew() {
 	_, err := attachmentbucket.New("s3://motcua/province?endpoint=https://s3.example", getenv)
 	fmt.Println(err)
 
-	// There is no default server.
+	// The endpoint parameter is required, because there is no default server.
 	_, err = attachmentbucket.New("s3://motcua/province", getenv)
 	fmt.Println(err)
 	// Output:

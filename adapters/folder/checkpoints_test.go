@@ -21,7 +21,8 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// treeOf returns the tree with a leaf for each letter, and the proof from the first since of them.
+// treeOf returns a Merkle tree with a leaf for each letter, and a consistency proof from the earlier tree of size
+// since.
 func treeOf(letters string, since int64) (tlog.Tree, checkpoint.Hashes) {
 	var hashes []tlog.Hash
 	read := tlog.HashReaderFunc(func(indexes []int64) (found []tlog.Hash, _ error) {
@@ -34,7 +35,7 @@ func treeOf(letters string, since int64) (tlog.Tree, checkpoint.Hashes) {
 		hashes = append(hashes, must(tlog.StoredHashes(int64(i), []byte{letters[i]}, read))...)
 	}
 	n := int64(len(letters))
-	proof, _ := tlog.ProveTree(n, since, read) // there is none from an empty or a longer tree
+	proof, _ := tlog.ProveTree(n, since, read) // there is no proof from an empty or a longer tree
 	return tlog.Tree{N: n, Hash: must(tlog.TreeHash(n, read))}, checkpoint.Encode(proof)
 }
 
@@ -52,7 +53,8 @@ func TestEachCheckpointIsVerifiedAgainstPreviousAndStored(t *testing.T) {
 		{log: "abc", configLog: "r", want: checkpoint.StatusProved, asText: true},
 		{log: "abX", configLog: "r", want: checkpoint.StatusContradicts, why: "the district log was changed", asText: true},
 		{log: "aXcde", configLog: "r", want: checkpoint.StatusContradicts, why: "the district log was changed"},
-		{log: "aXcdef", configLog: "r", want: checkpoint.StatusContradicts, why: "within its first 3"}, // the alarm does not stop
+		// the contradiction is reported again
+		{log: "aXcdef", configLog: "r", want: checkpoint.StatusContradicts, why: "within its first 3"},
 		{log: "ab", configLog: "r", want: checkpoint.StatusContradicts, why: "has shrunk from 3 to 2"},
 		{log: "abc", configLog: "Xs", want: checkpoint.StatusContradicts, why: "the configuration log was changed"},
 		{log: "abc", configLog: "r", secret: "another", want: checkpoint.StatusContradicts, why: "a different key"},

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/adapters/folder"
 )
 
-// An upload waits in the subfolder "new" until a case refers to it. A program only passes the folder to
-// engine.Config.Attachments; the calls below are those that the engine makes.
+// An upload stays in the subfolder "new" until a case refers to it. The example shows the calls that the engine makes.
+// A program only needs to set engine.Config.Attachments.
 func ExampleAttachments() {
 	ctx := context.Background()
 	dir, err := os.MkdirTemp("", "attachments")

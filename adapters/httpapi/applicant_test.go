@@ -75,7 +75,8 @@ states:
   lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}
 `
 
-// newPortalFixture adds three wards that offer stall. The token "portal" covers the province of xa-p and xa-q.
+// newPortalFixture returns a fixture with three more wards, which offer the procedure stall. The token "portal" is
+// valid in the province of xa-p and xa-q.
 func newPortalFixture(t testing.TB) *fixture {
 	t.Helper()
 	w := newFixture(t)
@@ -96,7 +97,7 @@ procedures: {stall: {version: 1}}
 	return w
 }
 
-// caller sends requests to the applicant's API, with the token of who or with none.
+// caller sends requests to the applicant API with the token stored under who, or without a token if who is "".
 type caller struct {
 	*fixture
 	who     string
@@ -121,7 +122,7 @@ func (c caller) post(t testing.TB, path, body string, headers ...string) respons
 	return c.send(t, c.who, http.MethodPost, "/api/v1/applicant"+path, body, slices.Concat(c.headers, headers)...)
 }
 
-// upload returns a document of one file, in JSON.
+// upload uploads a file, and returns the JSON input value of a document that consists of that file.
 func (c caller) upload(t testing.TB) string {
 	t.Helper()
 	var uploaded applicant.Upload
@@ -174,7 +175,7 @@ func (w response) badFields() string {
 	return strings.Join(all, " ")
 }
 
-// paperPath returns the path of a case's paper of a kind.
+// paperPath returns the URL path of the case's paper of the given kind.
 func paperPath(t testing.TB, c applicant.Case, kind string) string {
 	t.Helper()
 	for _, paper := range c.Papers {
@@ -391,5 +392,5 @@ func TestApplicantsAndStaffCannotUseEachOthersRoutes(t *testing.T) {
 	w.send(t, "", http.MethodPost, "/api/v1/lookup", "{}").expect(http.StatusNotFound)
 }
 
-// isForApplicants reports whether a right is that of an operation under /api/v1/applicant.
+// isForApplicants reports whether right belongs to the operations under /api/v1/applicant.
 func isForApplicants(right auth.Operation) bool { return right == "portals" || right == "applicants" }

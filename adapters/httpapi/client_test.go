@@ -14,8 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-// An independent generator builds a client from the OpenAPI description, and a program
-// works with that client.
+// The test generates a client with oapi-codegen, and runs a program that uses that client.
 func TestClientGeneratedFromOpenAPIDescriptionWorks(t *testing.T) {
 	generator := testenv.Program(t, "oapi-codegen")
 	stop := make(chan struct{})

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// Ward xa-b keeps the inspectors of xa-a in its file. Its administrator has no right in xa-a,
-// whose administrator has it in both.
+// The auditors of xa-a work in a unit of xa-b. The administrator of xa-b has no rights in xa-a, and must not gain any
+// by editing that unit. The administrator of xa-a administers both wards.
 func TestWardAdministratorCannotAppointAuditorOfAnotherWard(t *testing.T) {
 	w := newFixture(t)
 	inspected := strings.Replace(ward("xa-a", "Nguyễn Văn An"), "roles: {", `roles: {auditor: ["xa-b:lanh-dao"], `, 1)

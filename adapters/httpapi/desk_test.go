@@ -17,17 +17,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// deskRight is what a route gives to a desk that receives for another district.
+// deskRight says what a route allows a desk that receives applications on behalf of another district.
 type deskRight int
 
 const (
-	nothing      deskRight = iota + 1 // it is refused if it names that district or a case of it
-	unconcerned                       // it is public, or about the caller's own district
-	openingThere                      // it opens a case there, or shows the form
-	takenInAlone                      // it answers for the cases that the desk took in, and for no other
+	nothing      deskRight = iota + 1 // the request is refused if it names that district or one of its cases
+	unconcerned                       // the route is public, or concerns the caller's own district
+	openingThere                      // the route opens a case in that district, or shows the form
+	takenInAlone                      // the route works only for the cases that this desk received
 )
 
-// deskRights is the table of a receiving desk's rights. Every route must be in it.
+// deskRights lists the operation IDs for each deskRight. Every route must be listed.
 var deskRights = map[deskRight][]string{
 	takenInAlone: {"case-show", "case-options", "case-do", "case-due", "case-values", "case-receipt", "document-get"},
 	openingThere: {"case-open", "case-form"},
@@ -44,8 +44,9 @@ var deskRights = map[deskRight][]string{
 	},
 }
 
-// provinceWard returns the file of a ward in a province. In all of them the officers have the same ids: Mai and Nga are
-// at the desk, and Quy signs. The names of Nga and of the archive begin with mark.
+// provinceWard returns the file of a ward in a province. All such wards use the same officer IDs: Mai and Nga work at
+// the desk, and Quy signs. The names of Nga and of the archive begin with the mark parameter, so that tests can detect
+// leaks.
 func provinceWard(name, province, mark string) string {
 	return fmt.Sprintf(`language: 1
 district: %s
@@ -60,8 +61,9 @@ procedures: {extract: {version: 1}}
 `, name, province, mark)
 }
 
-// province is a server on which the desks of "near" and "third" have each received a case for "xa-c", which also has a
-// case of its own. "far" is in another province. All that the desk of "near" must not see contains "Zhidden".
+// province is a server with four wards. The desks of "near" and "third" have each received a case for "xa-c", which
+// also has a case of its own. The ward "far" is in another province. Data that the desk of "near" must not see contains
+// the word "Zhidden".
 type province struct {
 	*fixture
 	takenIn, own, thirds engine.Result
@@ -92,10 +94,12 @@ func newProvince(t *testing.T) *province {
 	return p
 }
 
-// requestID matches what differs between any two responses.
+// requestID matches the request ID, which differs in every response.
 var requestID = regexp.MustCompile(`"(instance|request_id|request)":"[^"]*"`)
 
-// try sends a request as an officer. It returns the code of the problem, if any, and the whole answer without ref.
+// try sends a request with an officer's session, about the case whose number or ID is ref. It returns the problem's
+// code, if any, and the response as text. The text has "REF" in place of ref, so that responses about different cases
+// can be compared.
 func (p *province) try(t *testing.T, session, method, path, body, ref string) (code, answer string) {
 	fill := strings.NewReplacer(
 		"{district}", "xa-c", "{officer}", "nga", "{case}", ref, "{plan}", "2027-01-01-1", "{webhook}", "1", "{token}", "1",
@@ -135,8 +139,8 @@ var deskProbes = []struct{ method, path, body string }{
 	{http.MethodPost, "/cases", `{"procedure": "extract", "district": "xa-c", "key": "{case}"}`},
 }
 
-// walk sends every request as an officer, and returns the faults that it finds. isDesk says whether the officer should
-// have the rights of the desk that took the case in.
+// walk sends every sample request as an officer, and describes each leak or wrong permission that it finds. isDesk says
+// whether the officer should have the rights of the desk that received the case.
 func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (diags []string) {
 	session := p.sessionHeader(t, district, officer)
 	secrets := []string{"Zhidden", p.own.Number, p.own.Case, p.thirds.Number, p.thirds.Case}
@@ -204,7 +208,7 @@ func TestEveryRouteEnforcesRightsOfReceivingDesk(t *testing.T) {
 		classified = append(classified, ids...)
 	}
 	for id, right := range httpapi.RightsOf() {
-		if !slices.Contains(classified, id) && !isForApplicants(right) { // those admit no officer at all
+		if !slices.Contains(classified, id) && !isForApplicants(right) { // no officer may call the applicant routes
 			t.Errorf("add the route %s to deskRights", id)
 		}
 	}
@@ -218,7 +222,7 @@ func TestEveryRouteEnforcesRightsOfReceivingDesk(t *testing.T) {
 		}
 	}
 
-	// The walk must notice each kind of leak, which an officer of the district itself plays here.
+	// Check that walk detects each kind of leak. An officer of xa-c itself sees everything, which simulates the leaks.
 	diags := strings.Join(p.walk(t, "xa-c", "mai", true), "\n")
 	for _, kind := range []string{"shows Zhidden", "shows " + p.own.Number, "from a missing case", "allowed false"} {
 		if !strings.Contains(diags, kind) {

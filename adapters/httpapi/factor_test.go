@@ -34,8 +34,8 @@ func (w *fixture) appCode(t *testing.T, key string) string {
 	return code
 }
 
-// Others open the officer's link before and after the officer does. The officer reloads the
-// page and mistypes a code, and reaches another node each time.
+// Other people open the invitation link before and after the officer does. The officer reloads the page and mistypes a
+// code, and reaches a different node each time.
 func TestInvitationLinkDoesNotRevealSecondFactorSecret(t *testing.T) {
 	const base = "http://localhost:8080"
 	w := newFixture(t)

@@ -23,7 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// feed is an open feed.
+// feed is an open stream of server-sent events.
 type feed struct {
 	*http.Response
 	lines *bufio.Scanner
@@ -125,7 +125,6 @@ func TestOpenFeedsAreLimitedByQuota(t *testing.T) {
 	})
 }
 
-// A revoked token receives no more events, and cannot have created another token.
 func TestRevokedTokenReceivesNoEventsAndLeavesNoOtherToken(t *testing.T) {
 	stop := make(chan struct{})
 	w := newFixture(t, stop)
@@ -181,8 +180,8 @@ func BenchmarkFeeds(b *testing.B) {
 	b.ReportMetric(float64(each), "B/feed")
 }
 
-// After an epoch has begun, no token works until an administrator approves it. A follower goes on
-// from a position that survived, and is told of one that did not.
+// A new epoch begins when a database is restored. Tokens then do not work until an administrator approves the restored
+// data. A subscriber can resume from a position that survived the restore, and gets 410 Gone for any other.
 func TestFeedResumesOnlyFromSurvivingPositionAfterNewEpoch(t *testing.T) {
 	stop := make(chan struct{})
 	w := newFixture(t, stop)

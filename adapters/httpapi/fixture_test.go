@@ -59,8 +59,8 @@ states:
   refused: {national_status: 3, title: Từ chối | Refused, outcome: refused}
 `
 
-// ward returns a district file. Both wards use the same officer ids for different
-// people. The administrators of xa-a administer both.
+// ward returns a district file. The an parameter is the full name of the officer "an". Both wards of the fixture use
+// the same officer IDs for different people. The administrators of xa-a administer both wards.
 func ward(name, an string) string {
 	return `language: 1
 district: ` + name + `
@@ -74,7 +74,7 @@ procedures: {extract: {version: 1}}
 `
 }
 
-// fixture is a server over two wards, in memory, on Monday 16 November 2026 at 9:00.
+// fixture is an API server with two wards and an in-memory store. Its clock starts on Monday 16 November 2026 at 9:00.
 type fixture struct {
 	http.Handler
 	*engine.Engine
@@ -165,8 +165,8 @@ type response struct {
 	t testing.TB
 }
 
-// send sends a request as who, or anonymously for "". Headers have the form "Name:
-// value".
+// send sends a request with the token stored under who, or without a token if who is "". Each header has the form
+// "Name: value".
 func (w *fixture) send(t testing.TB, who, method, path, body string, headers ...string) response {
 	t.Helper()
 	var content io.Reader

@@ -30,7 +30,7 @@ type request struct {
 	bad                     bool      // it must be rejected even if it only reads
 }
 
-// mark appears in all invented input. No response may echo it.
+// mark is a marker in the corrupted input. No response may echo it.
 const mark = "Zqx7"
 
 // junk holds careless and malicious values.
@@ -141,7 +141,6 @@ type broken struct{}
 
 func (broken) Read([]byte) (int, error) { return 0, errors.New(mark) }
 
-// Every bad request gets a clear problem that echoes none of it, and writes no entry.
 func TestInvalidRequestsAreRejectedWithoutEchoOrJournalEntry(t *testing.T) {
 	w := newFixture(t)
 	var c view.CommandResult

@@ -76,7 +76,7 @@ func TestObsoleteRequestFieldIsRefusedWithItsReplacement(t *testing.T) {
 		}
 	}
 
-	// Here "officer" is a member still, so its error is an ordinary one.
+	// In an invitation, "officer" is still a valid field, so the error must not suggest a replacement.
 	var problem wire.Problem
 	w.send(t, "", http.MethodPost, "/api/v1/invitations", `{"officer": 7}`, w.sessionHeader(t, "xa-a", "chi")).
 		expect(http.StatusUnprocessableEntity, &problem)

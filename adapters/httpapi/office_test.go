@@ -28,7 +28,7 @@ states:
   done: {title: Done, outcome: done}
 `
 
-// surveyOffice is the district that xa-c asks. Mai and Nga have namesakes there.
+// surveyOffice is the district to which xa-c sends its requests. It also has officers with the IDs "mai" and "nga".
 const surveyOffice = `language: 1
 district: survey
 province: tinh
@@ -39,7 +39,7 @@ units:
 roles: {officer: [field]}
 `
 
-// officeProbes are commands, besides sampleRequests, that an office might send to the case that has asked it.
+// officeProbes are commands, besides sampleRequests, that a consulted office might send to the requesting case.
 var officeProbes = []string{
 	`{"event": "measured"}`,
 	`{"event": "request.recall", "input": {"request": "measure", "reason": "so"}}`,
@@ -47,8 +47,8 @@ var officeProbes = []string{
 	`{"event": "admit_reader", "input": {"officer": "survey:nga"}}`,
 }
 
-// newAskingProvince returns a server on which xa-c has two cases at the survey office. The applicant of the
-// confidential one is called Zhidden.
+// newAskingProvince returns a server on which two cases of xa-c have a step at the survey office. The applicant of the
+// confidential case is called Zhidden.
 func newAskingProvince(t *testing.T) (p *province, asking, confidential engine.Result) {
 	stopped := make(chan struct{})
 	close(stopped) // so that feeds end at once
@@ -96,7 +96,7 @@ func TestConsultedOfficeIsRefusedOnEveryRouteOfRequestingCase(t *testing.T) {
 		}
 	}
 
-	// The office does have its request, with the case's values.
+	// The office can read the request that was sent to it, which has the case's values.
 	_, answer := p.try(t, p.sessionHeader(t, "survey", "nga"), http.MethodGet, "/cases/{case}.1/values", "", asking.Number)
 	if !strings.Contains(answer, "Minh Served") {
 		t.Errorf("the values of the request: %s", answer)
@@ -108,7 +108,8 @@ func TestNoRouteShowsConfidentialCaseToConsultedOffice(t *testing.T) {
 
 	p, asking, confidential := newAskingProvince(t)
 
-	// leaks sends every request about both districts as an officer, and returns the answers that tell of the case.
+	// leaks sends every request about both districts as an officer, and returns the responses that reveal the
+	// confidential case.
 	leaks := func(district, officer string) (found []string) {
 		session := p.sessionHeader(t, district, officer)
 		requests := slices.Clone(deskProbes)

@@ -35,7 +35,8 @@ func SchemaTypes() (map[string]reflect.Type, error) {
 	return types, err
 }
 
-// ValidationCodes returns the codes of faults in a request, with repetitions.
+// ValidationCodes returns the codes of the field errors that request validation can report. The list may have
+// duplicates.
 func ValidationCodes() (codes []string) {
 	for _, m := range validationMessages {
 		codes = append(codes, m.code)

@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-// descriptions.json says what the comments and constants say, and every field that is backed
-// by constants has an enum.
+// descriptions.json must match the comments and constants in the source. Every field whose values come from constants
+// must have an enum.
 func TestOpenAPIDescriptionsFollowTheSourceComments(t *testing.T) {
 	testenv.NeedFull(t)
 
@@ -41,7 +41,7 @@ func TestOpenAPIDescriptionsFollowTheSourceComments(t *testing.T) {
 		t.Error("descriptions.json is stale; write it anew: go test -tags full ./adapters/httpapi -run FollowTheSource -update")
 	}
 
-	// A parameter has its enum in a tag, because requests are validated by it.
+	// A query parameter declares its enum in a struct tag, because request validation reads the tag.
 	wanted := map[string][]string{}
 	for _, set := range source.closedSets() {
 		for _, use := range set.uses {
@@ -135,9 +135,10 @@ func (d apiDescription) operations() (all []*apiOperation) {
 }
 
 var (
-	// quoted matches the places in which a Vietnamese term or a name in JSON may stand.
+	// quoted matches quoted and parenthesised text, where a Vietnamese term or a JSON name is allowed.
 	quoted = regexp.MustCompile("`[^`]*`" + `|"[^"]*"|\([^)]*\)`)
-	// goSpeak matches what only a reader of Go or of the command line would understand.
+	// goSpeak matches Go identifiers, doc links, nil and command-line flags, which mean nothing to a user of the HTTP
+	// API.
 	goSpeak = regexp.MustCompile(`\b[A-Z][a-z]+[A-Z]\w*|\b[A-Za-z]{2,}\.[A-Z]\w+|\[\w|\bnil\b| --\w`)
 )
 
@@ -191,7 +192,6 @@ func TestEveryOpenAPIElementIsDescribedInEnglish(t *testing.T) {
 	}
 }
 
-// A client need not look for null in any list.
 func TestOpenAPIArraysAreNotNullable(t *testing.T) {
 	var nullable []string
 	for name, schema := range readDescription(t).Components.Schemas {

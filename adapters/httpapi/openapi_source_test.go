@@ -27,7 +27,7 @@ import (
 
 // This file generates descriptions.json from the source code.
 
-// closedSet is an enum of the description.
+// closedSet is an enum in the OpenAPI description.
 type closedSet struct {
 	name, description string
 	members           []member
@@ -36,7 +36,7 @@ type closedSet struct {
 	uses []string
 }
 
-// member is a value of a closed set. name is that of its constant, if it has one.
+// member is one value of an enum. The name field is the name of its Go constant, if there is one.
 type member struct {
 	value         any
 	name, meaning string
@@ -125,7 +125,8 @@ type sourceCode struct {
 	untypedIn []string // the names of the untyped ones, in the order of the source
 }
 
-// readSource reads the engine, this package, and packages wire and render. Pairs of old and new text are replaced first.
+// readSource loads the source of the engine, of this package, and of packages wire and render. The replacements are
+// pairs of old and new text, which are applied to the source before it is parsed.
 func readSource(t *testing.T, replacements ...string) *sourceCode {
 	t.Helper()
 	replacer := strings.NewReplacer(replacements...)
@@ -157,7 +158,7 @@ func readSource(t *testing.T, replacements ...string) *sourceCode {
 // the group's first field, because go doc drops comments that belong to no field.
 var groupHeading = regexp.MustCompile(`^# .*\n+`)
 
-// add notes the comments and constants of a declaration.
+// add records the comments and constants of a declaration.
 func (s *sourceCode) add(p *packages.Package, decl *ast.GenDecl) {
 	for _, spec := range decl.Specs {
 		switch spec := spec.(type) {
@@ -190,7 +191,7 @@ func (s *sourceCode) add(p *packages.Package, decl *ast.GenDecl) {
 	}
 }
 
-// nameOf returns the name of a type, or of what it points to or lists, or "" if that has none.
+// nameOf returns the name of a type, or of the element type of a pointer or slice. It returns "" for an unnamed type.
 func nameOf(t types.Type) string {
 	switch t := types.Unalias(t).(type) {
 	case *types.Named:
@@ -240,13 +241,14 @@ func (s *sourceCode) diagnosticCodes() []member {
 	return membersOf(codes)
 }
 
-// backedFields returns the fields that some code sets to a string constant, or to a value of
-// a type that has such constants, even if it converts it on the way. Each has that origin.
+// backedFields finds the struct fields that need an enum. These are the fields that some code sets to a string
+// constant, or to a value of a type that has such constants, even through a conversion. The result maps each field to
+// the name of that constant or type.
 func (s *sourceCode) backedFields() map[string]string {
 	backed := map[string]string{}
 	note := func(p *packages.Package, owner types.Type, field string, value ast.Expr) {
 		origin := s.origin(p.TypesInfo, value)
-		isAmongDistrictIDs := origin == "procedure.OtherDistrict" // no enum can list those
+		isAmongDistrictIDs := origin == "procedure.OtherDistrict" // an enum cannot list district IDs
 		isStartOfPlace := origin == "httpapi.inputPlace"
 		if origin != "" && !isAmongDistrictIDs && !isStartOfPlace {
 			backed[nameOf(owner)+"."+field] = origin
@@ -275,8 +277,8 @@ func (s *sourceCode) backedFields() map[string]string {
 	return backed
 }
 
-// origin returns the string constant, or the type with constants, that an expression has its
-// value from, or "". It looks through conversions and other calls with one argument.
+// origin returns the name of the string constant, or of the type with constants, from which an expression gets its
+// value. It returns "" if there is neither. It looks through conversions and other calls with one argument.
 func (s *sourceCode) origin(info *types.Info, e ast.Expr) string {
 	if name := nameOf(info.TypeOf(e)); s.constants[name] != nil {
 		return name
@@ -352,7 +354,7 @@ func (s *sourceCode) generate(t *testing.T, sets []closedSet) (all map[string]ht
 	return all, slices.Compact(diags)
 }
 
-// elementOf returns what a type points to or lists, or else the type itself.
+// elementOf strips pointers and slices from a type. For example, it returns T for []*T.
 func elementOf(t reflect.Type) reflect.Type {
 	for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice {
 		t = t.Elem()
@@ -360,8 +362,8 @@ func elementOf(t reflect.Type) reflect.Type {
 	return t
 }
 
-// describe turns the comment of a struct's field, or for "" that of the struct, into sentences
-// for those who read JSON.
+// describe converts the Go comment of a struct field to an OpenAPI description. If field is "", it converts the comment
+// of the struct itself.
 func (s *sourceCode) describe(owner reflect.Type, field string) string {
 	keys := map[string]string{}
 	for key, f := range httpapi.JSONFields(owner) {

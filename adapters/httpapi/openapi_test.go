@@ -29,7 +29,7 @@ import (
 
 var update = flag.Bool("update", false, "write examples.json and descriptions.json anew")
 
-// tour calls every operation of the staff, in the order of a case's life.
+// tour has a request for every operation that staff use, in the order of a case's life cycle.
 var tour = []struct{ operation, who, method, path, body string }{
 	{"district-list", "an", http.MethodGet, "/districts", ""},
 	{"district-show", "an", http.MethodGet, "/districts/xa-a", ""},
@@ -257,8 +257,8 @@ func TestSchemaValidationCatchesInjectedErrors(t *testing.T) {
 	}
 }
 
-// The tour has one small procedure and a case in good time. These documents have the rest: every
-// shipped procedure, late and ended cases with findings, and empty lists.
+// The tour covers only one small procedure and a case that is on time. This test covers the rest: every shipped
+// procedure, late and ended cases with findings, and empty lists.
 func TestUncommonResponsesMatchTheirSchemas(t *testing.T) {
 	w := newFixture(t)
 	get := func(path string) response {
@@ -289,7 +289,6 @@ func TestUncommonResponsesMatchTheirSchemas(t *testing.T) {
 	}
 }
 
-// An independent checker finds nothing wrong with the description.
 func TestOpenAPIDescriptionPassesIndependentValidator(t *testing.T) {
 	testenv.NeedFull(t)
 

@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-// Requests for the public pages hang until there is room for no more. Staff and portals do not notice.
+// Hanging requests for the public pages fill the limit on concurrent requests. Staff and portals must still be served.
 func TestFloodOfPublicRequestsDoesNotBlockStaff(t *testing.T) {
 	w := newPortalFixture(t)
 	arrived, released := make(chan struct{}), make(chan struct{})
@@ -56,7 +56,7 @@ func TestFloodOfPublicRequestsDoesNotBlockStaff(t *testing.T) {
 	expect(http.StatusServiceUnavailable, "2001:db8::ffff", "/public", "")
 	expect(http.StatusOK, "192.0.2.1", "/public", "")
 
-	// From 64 requests on, a network gets two. So it takes 96 more networks to reach 256.
+	// Once 64 requests are running, each network is limited to two. So it takes 96 more networks to reach 256.
 	occupy(1, 32)
 	for network := 2; network < 98; network++ {
 		expect(http.StatusOK, "192.0.2.1", "/public", "")

@@ -181,7 +181,7 @@ func TestEveryRouteEnforcesPermissionTable(t *testing.T) {
 		}
 		for who, reachOf := range roles {
 			reach := func(r *auth.Right) auth.Reach {
-				if reachOf(r) == auth.ReachAllDistricts { // they are that in one
+				if reachOf(r) == auth.ReachAllDistricts { // these officers have their role in one district only
 					return auth.ReachNothing
 				}
 				if id == "case-receipt" && who == "oanh" { // an auditor reads the case, but hands out no receipt
@@ -208,7 +208,8 @@ func TestEveryRouteEnforcesPermissionTable(t *testing.T) {
 	}
 }
 
-// planIn returns the id of a change that waits in a district, if a path needs one.
+// planIn schedules a future change of a district's file and returns the ID of that plan. It returns "" if path has no
+// {plan} placeholder.
 func (w *fixture) planIn(t *testing.T, path, district string) string {
 	if !strings.Contains(path, "{plan}") {
 		return ""
@@ -224,7 +225,8 @@ func (w *fixture) planIn(t *testing.T, path, district string) string {
 	return history.Plans[0].ID
 }
 
-// webhookIn returns the id of a webhook of a district if a path asks for one. It adds one if there is none.
+// webhookIn returns the ID of a district's webhook, which it adds if necessary. It returns "" if path has no {webhook}
+// placeholder.
 func (w *fixture) webhookIn(t *testing.T, path, district string) string {
 	if !strings.Contains(path, "{webhook}") {
 		return ""

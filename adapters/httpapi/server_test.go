@@ -10,8 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A case runs from opening to its end. No command takes effect twice, and a concurrent
-// change is detected.
 func TestCaseRunsToEndWithIdempotentCommandsAndConflictDetection(t *testing.T) {
 	w := newFixture(t)
 	var opened, again, moved view.CommandResult
@@ -73,8 +71,7 @@ func TestCaseRunsToEndWithIdempotentCommandsAndConflictDetection(t *testing.T) {
 	}
 }
 
-// Badly formatted input is reported with its place. A megabyte of names takes no longer
-// than a megabyte of text.
+// The second request has 50,000 unknown keys, which must not produce a huge response.
 func TestMalformedInputIsReportedWithItsLocation(t *testing.T) {
 	w := newFixture(t)
 	many := strings.Builder{}
@@ -93,7 +90,8 @@ func TestMalformedInputIsReportedWithItsLocation(t *testing.T) {
 	}
 }
 
-// Continuing a ward takes over all its cases, so it needs that ward's administrator.
+// A ward that lists another under "continues" takes over all its cases, so the change needs the other ward's
+// administrator.
 func TestTakingOverWardRequiresItsAdministrator(t *testing.T) {
 	w := newFixture(t)
 	for _, path := range []string{"/api/v1/districts/xa-b", "/api/v1/districts/xa-b?on=2027-01-01"} {
@@ -103,7 +101,6 @@ func TestTakingOverWardRequiresItsAdministrator(t *testing.T) {
 	}
 }
 
-// The options for an erasure agree with what the command does.
 func TestErasureOptionsAgreeWithEraseCommand(t *testing.T) {
 	w := newFixture(t)
 	a := w.open(t)
@@ -118,7 +115,6 @@ func TestErasureOptionsAgreeWithEraseCommand(t *testing.T) {
 	}
 }
 
-// A ward's administrator may load its file even if they serve in another ward.
 func TestAdministratorServingInAnotherWardCanLoadDistrictFile(t *testing.T) {
 	w := newFixture(t)
 	file := strings.Replace(ward("xa-b", "An"), "head: an", "head: binh", 1)

@@ -30,7 +30,8 @@ func (w *fixture) newService(t testing.TB, district string, s view.Service) auth
 	return token
 }
 
-// online is extract as a portal has it: applicants open it, and two programs work on it first.
+// online is a variant of the procedure extract for a portal. Applicants may open it, and it begins with two tasks that
+// programs perform.
 var online = strings.NewReplacer("procedure: extract", "procedure: online", "by: desk,", "by: [desk, applicant],", "to: examine}\nstates:\n", `to: search}
 states:
   search:
@@ -41,7 +42,7 @@ states:
      transitions: {finished: {by: program, to: examine}, late: {after: expiry, to: examine}}}
 `).Replace(extract)
 
-// loadOnline loads a version of the ward of posts that also runs online.
+// loadOnline publishes the procedure online, and loads the given district file with that procedure added.
 func (w *fixture) loadOnline(t *testing.T, ward string) {
 	t.Helper()
 	_, err := admin.For(w.Operator()).Publish(t.Context(), source.File{Name: "online.yaml", Text: []byte(online)})
@@ -49,9 +50,9 @@ func (w *fixture) loadOnline(t *testing.T, ward string) {
 	w.load(t, strings.Replace(ward, "procedures: {", "procedures: {online: {version: 1}, ", 1))
 }
 
-// A service calls every route: for each kind of person, about its own case, about one of another procedure
-// and about another district. It gets through only where it is listed here, so a new route is closed to it
-// until somebody decides otherwise.
+// The test calls every route with a service token, acting for each kind of person. It does so for the service's own
+// case, a case of another procedure, and another district. Only the routes listed here may succeed, so a new route is
+// closed to services until somebody adds it.
 func TestServiceTokenIsRefusedOnEveryUnlistedRoute(t *testing.T) {
 	stopped := make(chan struct{})
 	close(stopped) // so that feeds end at once
@@ -78,7 +79,7 @@ func TestServiceTokenIsRefusedOnEveryUnlistedRoute(t *testing.T) {
 	foreign := open(view.Identity{District: "xa-c", Officer: "mai"}, "extract", "mot-cua")
 	elsewhere := open(view.Identity{District: "xa-b", Officer: "an"}, "extract", "")
 
-	forTasks := []string{ // and case-list with its task
+	forTasks := []string{ // case-list is also allowed, if it asks for the service's task
 		"procedure-show", "case-show", "case-options", "case-do", "case-values", "attachment-upload", "document-get",
 	}
 	forOfficers := append([]string{
@@ -96,7 +97,8 @@ func TestServiceTokenIsRefusedOnEveryUnlistedRoute(t *testing.T) {
 	} {
 		for id, right := range httpapi.RightsOf() {
 			q, isTried := sampleRequests[id]
-			if !isTried || right == "anybody" { // the test of the table of rights reports the first
+			// TestEveryRouteEnforcesPermissionTable reports a missing sample request
+			if !isTried || right == "anybody" {
 				continue
 			}
 			if isForApplicants(right) { // TestApplicantsAndStaffCannotUseEachOthersRoutes tries these
@@ -175,7 +177,7 @@ func TestServiceTokenCanPerformOnlyItsOwnTasks(t *testing.T) {
 		t.Errorf("first %+v, again %+v", first, again)
 	}
 	next := `If-Match: "` + first.ETag + `"`
-	finish("search", "prompt", next).expect(http.StatusForbidden) // the next task has a move of the same name
+	finish("search", "prompt", next).expect(http.StatusForbidden) // the next task has a transition of the same name
 	if after := get("search", "/prompt").expect(http.StatusOK); !strings.Contains(read.Body.String(), "Minh") || strings.Contains(after.Body.String(), "Minh") {
 		t.Errorf("personal values, during the task: %s\nand after it: %s", read.Body, after.Body)
 	}
@@ -199,7 +201,8 @@ func TestAdministratorCanIssueServiceToken(t *testing.T) {
 	issue("", portal+`, "for_heads": true`, chi).expect(http.StatusForbidden)
 	gone := w.newService(t, "xa-a", view.Service{Name: "vendor", Procedures: []string{"extract"}, ForApplicants: true})
 	w.send(t, "", http.MethodDelete, "/api/v1/tokens/"+gone.ID, "", chi).expect(http.StatusOK)
-	issue("", strings.Replace(portal, "portal", "vendor", 1), chi).expect(http.StatusConflict) // it would get the vendor's applicants
+	// reusing the name would give access to the old vendor's applicants
+	issue("", strings.Replace(portal, "portal", "vendor", 1), chi).expect(http.StatusConflict)
 	for _, faulty := range [][2]string{
 		{"portal", "Our Portal"},
 		{"extract", "nothing"},
@@ -231,7 +234,7 @@ func TestAdministratorCanIssueServiceToken(t *testing.T) {
 		t.Errorf("the register says:\n%s", history)
 	}
 
-	// It is nobody's own token.
+	// A service token is listed only for administrators.
 	for who, isListed := range map[string]bool{"xa-a/chi": true, "xa-a/an": false} {
 		if list := w.send(t, who, http.MethodGet, "/api/v1/tokens", "").Body.String(); strings.Contains(list, token.ID) != isListed {
 			t.Errorf("%s lists %s", who, list)
@@ -239,7 +242,7 @@ func TestAdministratorCanIssueServiceToken(t *testing.T) {
 	}
 	w.send(t, "xa-a/an", http.MethodDelete, "/api/v1/tokens/"+token.ID, "").expect(http.StatusNotFound)
 
-	// Whoever saw its secret takes it along when they go.
+	// The token stops working when its issuer, who saw the secret, is no longer an administrator.
 	w.load(t, strings.Replace(ward("xa-a", "An"), "[signer, administrator]", "[signer]", 1))
 	w.send(t, "portal", http.MethodGet, "/api/v1/cases", "", "Acting-For: binh").expect(http.StatusUnauthorized)
 	w.send(t, "national", http.MethodGet, "/api/v1/applicant/cases", "", "Acting-For: applicant:pat").expect(http.StatusOK)

@@ -26,7 +26,8 @@ import (
 // site is the public URL of the servers in this file. It has a path, which every redirect and cookie must respect.
 const site = "https://tinh.example/motcua"
 
-// realProvider is a running oidc-provider, and a browser's state at it.
+// realProvider is a running instance of the npm package oidc-provider, with an HTTP client that keeps the provider's
+// cookies.
 type realProvider struct {
 	issuer  string
 	visitor *http.Client
@@ -108,7 +109,7 @@ var (
 	hiddenInput = regexp.MustCompile(`<input type="hidden" name="(\w+)" value="([^"]*)"`)
 )
 
-// whoIsThere stands for the pages. It writes the applicant and the officer who are signed in.
+// whoIsThere replaces the web pages in these tests. It writes the applicant and the officer who are signed in.
 var whoIsThere = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 	login, _ := httpapi.Login(r.Context())
 	officer, _ := httpapi.Caller(r.Context())
@@ -184,7 +185,7 @@ func TestRealOpenIDProviderSignsInApplicantsAndOfficers(t *testing.T) {
 		thief.cookies[session.Name] = session
 		thief.expectSignedIn(t, "/public", "", "")
 
-		// The provider still remembers the last person at this computer, and must ask all the same.
+		// The provider still has a session for this computer's previous user, but must ask for a login again.
 		b.redirect(t, callback(b, "", "hoa"), nil)
 		b.expectSignedIn(t, "/public", loginOf("hoa"), "")
 	})
@@ -249,7 +250,7 @@ func TestTheDemoSignsASampleCitizenIn(t *testing.T) {
 	later.expectSignedIn(t, "/public", "", "")
 }
 
-// Sign-ins that queued behind a hanging provider would fill the room for public requests.
+// If sign-ins queued behind a hanging provider, they would use up the limit on concurrent public requests.
 func TestSignInsDoNotWaitForEachOther(t *testing.T) {
 	var arrived sync.WaitGroup
 	arrived.Add(2)
@@ -257,7 +258,7 @@ func TestSignInsDoNotWaitForEachOther(t *testing.T) {
 	provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		arrived.Done()
 		arrived.Wait()
-		if r.Context().Err() == nil { // or else the server gave this request up before it made the other
+		if r.Context().Err() == nil { // a cancelled request means that the two did not overlap
 			met.Add(1)
 		}
 		w.WriteHeader(http.StatusBadGateway)

@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// browser keeps cookies and follows no redirect.
+// browser is a minimal HTTP client that keeps cookies and does not follow redirects.
 type browser struct {
 	http.Handler
 	base    string
@@ -162,7 +162,6 @@ func TestPasswordGuessingGetsStatus429(t *testing.T) {
 	}
 }
 
-// The redirect after signing in never leaves this server.
 func TestSignInNeverRedirectsToAnotherSite(t *testing.T) {
 	w := newFixture(t)
 	people, err := signin.New(w.Engine, signin.Config{})
@@ -227,7 +226,7 @@ func TestImpersonationWorksOnlyInLocalDemo(t *testing.T) {
 	}
 }
 
-// replaced replaces old, which must occur in text, with new.
+// replaced returns text with old replaced by new. It panics if old does not occur.
 func replaced(text, old, new string) string {
 	if !strings.Contains(text, old) {
 		panic(old + " is not there")

@@ -23,7 +23,6 @@ func (l singleListener) Accept() (net.Conn, error) {
 func (l singleListener) Close() error   { return nil }
 func (l singleListener) Addr() net.Addr { return &net.TCPAddr{} }
 
-// A client that sends half a body gets a timely response, and its connection is closed.
 func TestIncompleteBodyGetsTimelyResponseAndClosedConnection(t *testing.T) {
 	w := newFixture(t)
 	for who, want := range map[string]struct {

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/httppost"
 )
 
-// A receiver on this machine is reached only after the operator has allowed its address.
+// A sender refuses to connect to internal addresses, such as localhost, unless they are explicitly allowed.
 func Example() {
 	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)

@@ -74,7 +74,8 @@ func TestOnlyPublicAddressesAreReached(t *testing.T) {
 	}
 }
 
-// resolveAllNames makes every name stand for the address that a function returns at that moment.
+// resolveAllNames replaces the default DNS resolver until the test ends. Every lookup gets the current result of the
+// address function.
 func resolveAllNames(t *testing.T, address func() [4]byte) {
 	usual := net.DefaultResolver
 	t.Cleanup(func() { net.DefaultResolver = usual })
@@ -164,7 +165,8 @@ func TestAProxyLeadsOnlyToPublicAddresses(t *testing.T) {
 	receiver := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Connection", "close") }))
 	defer receiver.Close()
 	var tunnels atomic.Int32
-	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { // it leads every name to the receiver
+	// connects every host name to the receiver
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		tunnels.Add(1)
 		far, err := net.Dial("tcp", receiver.Listener.Addr().String())
 		near, _, hijackErr := http.NewResponseController(w).Hijack()

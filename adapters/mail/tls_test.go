@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
-// remote leads to this machine, but a sender takes it for another.
+// remote is an address that reaches this machine, but that a sender treats as remote.
 const remote = "0.0.0.0"
 
 // roots are the only certificates that this test program trusts.
@@ -30,7 +30,7 @@ var roots = sync.OnceValue(func() *x509.CertPool {
 	return pool
 })
 
-// certified returns a server's settings, with a certificate that it has signed itself.
+// certified returns a server's TLS configuration with a self-signed certificate for ip.
 func certified(t *testing.T, ip string, isTrusted bool) *tls.Config {
 	public, key, _ := ed25519.GenerateKey(nil)
 	template := &x509.Certificate{IPAddresses: []net.IP{net.ParseIP(ip)}, NotAfter: time.Now().Add(time.Hour)}

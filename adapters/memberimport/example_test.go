@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Two sheets create a ward with the standard units of its province.
+// This example creates a ward from two sheets, one of districts and one of staff. The ward gets the standard units of
+// its province.
 func ExampleLoader_Load() {
 	ctx := context.Background()
 	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar})

@@ -55,14 +55,14 @@ H26.1,son,Mai Sơn,Tân Ân,officer,
 	firstWard, secondWard, landOffice = "xa-tan-an-00004", "xa-tan-an-00008", "dat-dai-h26-1"
 )
 
-// fixture is a province without members, with the loader of its administrator.
+// fixture is a province that has no member districts yet, with a Loader that acts as its administrator.
 type fixture struct {
 	Loader
 	t     *testing.T
 	store *failingStore
 }
 
-// failingStore stores no items, such as names, for one district.
+// failingStore fails to store key-value items, such as officers' names, for one district.
 type failingStore struct {
 	*memory.Store
 	district string
@@ -101,7 +101,8 @@ func (f *fixture) loadFile(text string) {
 	f.must(err)
 }
 
-// load loads files with the names a, b and so on. It returns how many records they have added, and the notes.
+// load loads the texts as files named a, b and so on. It returns the number of records that were added, and the
+// loader's notes.
 func (f *fixture) load(texts ...string) (records int, notes string, err error) {
 	var files []source.File
 	for i, text := range texts {
@@ -160,7 +161,8 @@ func (f *fixture) expectSample() {
 	}
 }
 
-// expectRefusal loads sheets, and compares the beginnings of the lines of the error, after its heading.
+// expectRefusal loads sheets and expects an error. The lines of the error, after its heading, must begin with the
+// strings in want.
 func (f *fixture) expectRefusal(sheets []string, want ...string) {
 	f.t.Helper()
 	_, _, err := f.load(sheets...)
@@ -353,7 +355,8 @@ func TestReloadingOldWorkbookKeepsLaterMerger(t *testing.T) {
 	}
 }
 
-// The worst moment is after a district's register has been written, and before its names have.
+// The test interrupts the load at the worst moment: after a district's configuration log has been written, but before
+// its officers' names have.
 func TestInterruptedLoadCanBeRepeated(t *testing.T) {
 	for _, district := range []string{landOffice, firstWard, secondWard} {
 		f := newFixture(t)
@@ -386,7 +389,8 @@ func TestLoadRequiresAdministratorOfTargetProvince(t *testing.T) {
 	}
 }
 
-// Whatever the sheets say, rows without a fault become distinct files that have each post, and say nothing else.
+// FuzzSheets checks that any sheets without diagnostics yield distinct district files. The files must have every post
+// in the sheets, and no cell may inject other YAML.
 func FuzzSheets(f *testing.F) {
 	f.Add(districtSheet, staffSheet)
 	f.Add("Code;Title;a_b\n1;\"x: {y}\n|\";1:Ủy ban\n", "sep=\t\nCode\tLogin\tName\tUnit\tRoles\n01\t#\t*\tuy ban\t[\n")

@@ -12,11 +12,12 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// mutant is the store of this package with one guard of its commit removed.
+// mutant is a Store with a deliberate bug in Commit. The tests use mutants to show that the conformance suite detects
+// such bugs.
 type mutant struct {
 	*Store
 	commit func(s *Store, c *store.Change) store.Outcome // commits one change, with its own locking
-	whole  bool                                          // a bad change fails its batch
+	whole  bool                                          // if set, one bad change fails the whole batch
 }
 
 func (m *mutant) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
@@ -43,7 +44,7 @@ type steps struct{ replay, fence, compare, configLog bool }
 
 var all = steps{true, true, true, true}
 
-// guard returns the outcome of a change that must not win, as decide does.
+// guard runs the selected checks on a change. If the change must not be committed, guard returns its outcome and true.
 func (g steps) guard(s *Store, c *store.Change) (store.Outcome, bool) {
 	if err := c.Check(); err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}, true
@@ -189,7 +190,7 @@ func renumbered(s *Store, c *store.Change, first int64) store.Outcome {
 	return o
 }
 
-// caught returns the names of those checks that a store fails.
+// caught returns the names of the checks that a mutant fails.
 func caught(t *testing.T, checks []storetest.Check, open func() *mutant) (names []string) {
 	for _, c := range checks {
 		if c.Random || c.Virtual { // random checks write what they find to testdata

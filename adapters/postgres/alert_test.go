@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The whole way from each stall to Prometheus is tested in cmd/internal/server, under ./test.sh alerts.
+// The path from each stalled write to a Prometheus alert is tested in cmd/internal/server, by ./test.sh alerts.
 func TestDatabaseAlertsAreRaisedWithoutUserRequests(t *testing.T) {
 	cluster := pgtest.OwnCluster(t)
 	db := sqlx.MustOpen("postgres", cluster.Address("postgres"))
@@ -57,7 +57,7 @@ func TestDatabaseAlertsAreRaisedWithoutUserRequests(t *testing.T) {
 	must(t, errors.Join(cluster.Stop(), cluster.Start())) // so that every session has the setting
 	want()                                                // this call starts the probe
 	testenv.WaitUntil(t, "a probe that waits for the standby", func() bool {
-		ahead += probeInterval // a busy machine may give a probe up before it is sent, so another must be due
+		ahead += probeInterval // a busy machine may cancel a probe before it is sent, so make another one due
 		all, err := s.Alerts(ctx)
 		must(t, err)
 		return len(all) > 0

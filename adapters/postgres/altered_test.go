@@ -36,8 +36,8 @@ roles: {one_stop: [trung-tam], signer: [lanh-dao], clerk: [van-thu]}
 procedures: {certified-copy: {}, certified-signature: {}}
 `
 
-// unchecked are the columns, by table, in which an audit cannot detect a change, because a store
-// could have written the new value. Altering them must not make the audit itself fail.
+// unchecked lists, by table, the columns in which an audit cannot detect a change, because a store could have written
+// the new value. Altering them must not make the audit fail.
 var unchecked = map[string]string{
 	"summary":  "edition again_at",                      // they only say when to renew a row
 	"revision": "number",                                // it only tells a node when to read totals again
@@ -45,7 +45,7 @@ var unchecked = map[string]string{
 	"district": "fencing_token lease_owner lease_until", // who works on the district
 }
 
-// lost are the tables from which a row may vanish unnoticed.
+// lost lists the tables from which a row may be deleted without the audit noticing.
 var lost = map[string]bool{"reader": true}
 
 // archive is a database with one fully populated district, a store that audits it, and a direct
@@ -55,7 +55,7 @@ type archive struct {
 	address string
 	db      *sql.DB
 	store   *postgres.Store
-	tables  []string // those with a district, but for items, which are in no hash
+	tables  []string // the tables with a district column, except the items, which are not hashed
 }
 
 func newArchive(t *testing.T) *archive {
@@ -141,7 +141,7 @@ func (a *archive) must(err error) {
 	}
 }
 
-// query returns the first column of the answer.
+// query runs a query and returns the first column of each row.
 func (a *archive) query(question string, args ...any) (answer []string) {
 	a.Helper()
 	rows, err := a.db.QueryContext(a.Context(), question, args...)
@@ -167,7 +167,8 @@ func (a *archive) audit() auditview.Audit {
 	return v
 }
 
-// tampered changes a table, audits, and puts the table back.
+// tampered runs the SQL statement change, audits the database, and restores the table. It returns the result of the
+// audit.
 func (a *archive) tampered(table, change string) (v auditview.Audit) {
 	a.Helper()
 	res, err := a.db.ExecContext(a.Context(), change)
@@ -190,7 +191,7 @@ func (a *archive) tampered(table, change string) (v auditview.Audit) {
 	return v
 }
 
-// finds tampers with a table and expects an audit failure that mentions why.
+// finds tampers with a table, and expects the audit to fail with a message that contains the text in why.
 func (a *archive) finds(table, change, why string) {
 	a.Helper()
 	v := a.tampered(table, change)
@@ -199,8 +200,7 @@ func (a *archive) finds(table, change, why string) {
 	}
 }
 
-// alterations are values that a column does not hold, by its type. @ is
-// the column.
+// alterations has, for each column type, SQL expressions that yield a different value. @ stands for the column.
 var alterations = map[string][]string{
 	"bigint":  {"coalesce(@, 0) + 1000"},
 	"integer": {"@ + 1"},
@@ -231,7 +231,7 @@ func TestAuditDetectsEveryAlteredColumn(t *testing.T) {
 				for _, value := range alterations[kind] {
 					where := fmt.Sprintf("(%[1]s) = (select %[1]s from public.kept_%[2]s order by %[1]s limit 1 offset %[3]d)", key, table, offset)
 					if column == "sweep_at" {
-						where = "wake_at is not null" // without a wake time the bound does not matter
+						where = "wake_at is not null" // sweep_at matters only for a case with a wake time
 					}
 					change := fmt.Sprintf("update motcua.%s set %s = %s where %s", table, column, strings.ReplaceAll(value, "@", column), where)
 					hidden := strings.Contains(" "+unchecked[table]+" ", " "+column+" ")
@@ -259,7 +259,7 @@ func TestAuditDetectsEveryDeletedRow(t *testing.T) {
 		rows := a.query(fmt.Sprintf("select md5(row(%[1]s)::text) from motcua.%[2]s order by 1", columns, table))
 		for i, row := range rows {
 			if len(rows) > 20 && i%4 != 0 && i != len(rows)-1 {
-				continue // the register is long, and its records are all alike
+				continue // the configuration log is long, and its records are all alike
 			}
 			change := fmt.Sprintf("delete from motcua.%s where md5(row(%s)::text) = '%s'", table, columns, row)
 			if v := a.tampered(table, change); v.OK && !lost[table] {

@@ -36,10 +36,10 @@ const (
 	random      = `gen_random_uuid()`
 )
 
-// contender is one way to find a command that was sent again.
+// contender is one of the benchmarked ways to recognise a command that was sent again.
 type contender struct {
 	name, ids string
-	along     bool // along the entries of its case, without an index on ids
+	along     bool // search the case's entries, without an index on command IDs
 	id        func() uuid.UUID
 	s         *Store
 	cases     []store.Change
@@ -48,7 +48,7 @@ type contender struct {
 	moved     int
 }
 
-// prepare makes a database with a history, and the cases that will move.
+// prepare creates a database with the given number of journal rows, and the cases that the benchmark will update.
 func (c *contender) prepare(b *testing.B, rows int) {
 	c.s = fresh(b, false)
 	var districts []string
@@ -79,7 +79,7 @@ func (c *contender) prepare(b *testing.B, rows int) {
 	c.took, c.wal, c.moved = 0, 0, 0
 }
 
-// run moves cases in batches of 64.
+// run commits transitions in batches of 64.
 func (c *contender) run(b *testing.B, batches int) {
 	var from, to int64
 	lsn := func(at *int64) {
@@ -107,9 +107,8 @@ func (c *contender) run(b *testing.B, batches int) {
 	c.wal += to - from
 }
 
-// BenchmarkHistory compares ways to recognise a command that was sent again,
-// where the journal is long: by the index on command ids, when these are
-// ordered in time and when they are random, and without it.
+// BenchmarkHistory compares three ways to recognise a repeated command in a long journal: an index on time-ordered
+// command IDs, an index on random IDs, and no index.
 func BenchmarkHistory(b *testing.B) {
 	rows := 200_000
 	if n, err := strconv.Atoi(os.Getenv(rowsVariable)); err == nil {
@@ -128,7 +127,7 @@ func BenchmarkHistory(b *testing.B) {
 	}
 	round := 0
 	for b.Loop() {
-		for i := range all { // orders rotate
+		for i := range all { // rotate the order in which the contenders run
 			all[(i+round)%len(all)].run(b, 20)
 		}
 		round++

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// BenchmarkCommit moves cases of 20 districts, one entry a change, by one
-// caller, in batches.
+// BenchmarkCommit measures one caller that commits batches of changes to the cases of 20 districts. Each change has one
+// entry.
 func BenchmarkCommit(b *testing.B) {
 	s := fresh(b, false)
 	var districts []string

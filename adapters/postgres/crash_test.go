@@ -21,7 +21,7 @@ type callerLog struct {
 	unknown *store.Change
 }
 
-// work moves cases of its own until the store fails. It counts the acknowledged changes in wins.
+// work commits changes to its own cases until the store fails. It counts the acknowledged changes in wins.
 func work(t *testing.T, s *Store, district string, wins *atomic.Int64) (w callerLog) {
 	var c store.Change
 	for i := 0; ; i++ {

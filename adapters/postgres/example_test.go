@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 )
 
-// The store can take its connections from a program's pool of pgx.
+// This example opens a store that takes its connections from the program's existing pgx pool.
 func ExampleOpen_pgx() {
 	ctx := context.Background()
 	url := "postgres://planning@db/council?sslmode=verify-full"

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
-// later evaluates the server's current blockers as if the given time had passed.
+// later reports on whatever blocks vacuuming on the server now, as if the given time had passed.
 func later(t *testing.T, s *Store, by time.Duration) map[string]Setting {
 	t.Helper()
 	var rows []vacuumBlocker
@@ -114,7 +114,6 @@ func TestHealthWarnsIfOtherSessionsAreInvisible(t *testing.T) {
 	}
 }
 
-// Settings of single tables, and of roles, are warned of.
 func TestSettingsOfTablesAndRolesAreWarnedOf(t *testing.T) {
 	own := address(fresh(t, false))
 	member := login(t, own, "in role motcua_app", "alter role $ set enable_nestloop = off")

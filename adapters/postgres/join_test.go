@@ -31,7 +31,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// These tests of Command.InTx run on SQLite too, so that all drivers are held to one table.
+// joinDrivers are the drivers with which Command.InTx is tested. SQLite is included here so that all drivers pass the
+// same test cases.
 var joinDrivers = []string{"sqlite", "postgres", "pgx"}
 
 var shopFiles = fstest.MapFS{
@@ -63,14 +64,14 @@ procedures: {fee: {version: 1}}
 `)},
 }
 
-// shop is a program with a table of its own in the engine's database.
+// shop simulates a program that embeds the engine and keeps a table of payments in the engine's database.
 type shop struct {
 	*testing.T
 	db       *sql.DB
 	store    store.Store
 	engine   *engine.Engine
 	ann, ben *engine.Client
-	calls    *atomic.Int64 // of its functions
+	calls    *atomic.Int64 // counts the calls of its InTx functions
 }
 
 // newDatabase returns the address of an empty database for a driver.
@@ -142,7 +143,7 @@ func (s shop) pay(ref string, then txFunc) error {
 	return err
 }
 
-// plain sends a command with a reason and without a function.
+// plain sends a command without an InTx function. It adds a reason, unless the event is "pay".
 func (s shop) plain(c *engine.Client, ref, event string) {
 	s.Helper()
 	cmd := engine.Command{Event: event}
@@ -158,7 +159,8 @@ func (s shop) rows(ref string) (n int) {
 	return n
 }
 
-// stored returns the kinds of the entries in the district's log, in which a query cannot hide a missing one, by case.
+// stored returns the kinds of each case's entries. It counts the entries in the district's log, because a query could
+// show an entry that was never stored.
 func (s shop) stored() map[string][]journal.Kind {
 	kinds := map[string][]journal.Kind{}
 	for rec, err := range s.store.Log(s.Context(), "town", 0) {
@@ -181,7 +183,8 @@ func run(statement string) txFunc {
 
 var errOwn = errors.New("the program's own error")
 
-// joinCases say what becomes of a payment and of its move. b is a second engine on the same database.
+// joinCases test that a payment row and its transition are committed together or not at all. The parameter b of the do
+// functions is a second engine on the same database.
 var joinCases = []struct {
 	name         string
 	onlyPostgres bool
@@ -311,7 +314,8 @@ func (s shop) nextWeek() time.Time {
 	return now.AddDate(0, 0, 7)
 }
 
-// race has eight callers on two engines pay for a case, and fails unless a number of them succeed and the rest are refused.
+// race has eight callers on two engines pay for a case concurrently. It returns an error unless exactly want of them
+// succeed. The others must be refused.
 func race(a, b shop, ref string, want int64, id func(int) string) error {
 	var wg sync.WaitGroup
 	var accepted atomic.Int64
@@ -385,7 +389,8 @@ func TestStoreThatCannotJoinTransactionFailsBeforeWriting(t *testing.T) {
 	})
 }
 
-// checkRowsMatchTransitions fails if a case has a payment without its move, or the reverse. It returns the number of moves.
+// checkRowsMatchTransitions fails the test if a case has a payment without its transition, or the reverse. It returns
+// the number of transitions.
 func (s shop) checkRowsMatchTransitions() (transitions int) {
 	for ref, kinds := range s.stored() {
 		moved := len(slices.DeleteFunc(kinds, func(k journal.Kind) bool { return k != journal.Moved }))

@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// lockDistrict holds a district's row until the test ends.
+// lockDistrict locks a district's row until the test ends.
 func lockDistrict(t *testing.T, s *Store, district string) {
 	t.Helper()
 	tx := s.db.MustBegin()
@@ -28,7 +28,7 @@ func TestAMixedBatchDoesNotWaitForALockedDistrict(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1", "d2")
 	lockDistrict(t, s, "d2")
-	for _, again := range []int64{0, 1} { // the same case twice takes the other function
+	for _, again := range []int64{0, 1} { // a batch with the same case twice uses a different SQL function
 		id := uuid.New()
 		batch := []store.Change{transition("d1", id, 0), transition("d2", uuid.New(), 0), transition("d1", id, 1)}[:2+again]
 		wantWithin(t, lockTimeout, func() {
@@ -42,7 +42,6 @@ func TestAMixedBatchDoesNotWaitForALockedDistrict(t *testing.T) {
 	}
 }
 
-// Polling for a lease that another node holds does not wait for the district's row lock.
 func TestPollingLeaseDoesNotWaitForDistrictLock(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")
@@ -57,7 +56,6 @@ func TestPollingLeaseDoesNotWaitForDistrictLock(t *testing.T) {
 	})
 }
 
-// Due returns just the id of an unreadable row, so that it does not block the others.
 func TestDueReturnsIDOfUnreadableRowWithoutBlockingOthers(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")

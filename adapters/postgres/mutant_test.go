@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// commitSQL is the commit function as the migrations make it.
+// commitSQL returns the source of the SQL commit function that the migrations create.
 func commitSQL(t testing.TB) (text string) {
 	t.Helper()
 	if err := fresh(t, false).db.Get(&text, "select pg_get_functiondef('motcua.commit_v4'::regproc)"); err != nil {
@@ -51,7 +51,7 @@ var mutants = map[string][]string{
 	"takes positions from a sequence, without a lock": {lockStep, lookStep, "size := size + 1;", "size := nextval('wrong_position');"},
 }
 
-// mutate puts a wrong commit function into a database.
+// mutate replaces the commit function of a database with a mutant. The replacements are pairs of old and new text.
 func mutate(t testing.TB, address string, replacements []string) {
 	t.Helper()
 	text := commitSQL(t)
@@ -78,7 +78,7 @@ func races(t *testing.T, address string) (failures []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		byDistrict(s) // the shortcut relies on the keys
+		byDistrict(s) // avoid the batch function, which relies on the dropped keys
 		failures = c.Failures(t, s)
 		_ = s.Close()
 		if len(failures) > 0 {

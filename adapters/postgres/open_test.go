@@ -40,7 +40,8 @@ func userOf(t *testing.T, address string) string {
 	return u.User.Username()
 }
 
-// login creates a role that is dropped when the test ends.
+// login creates a database role with the given rights, and returns a URL for that role. It then runs the statements in
+// after, with $ replaced by the role's name. The role is dropped when the test ends.
 func login(t *testing.T, address, rights string, after ...string) string {
 	t.Helper()
 	name := "motcua_test_" + strings.ReplaceAll(uuid.NewString(), "-", "")
@@ -55,7 +56,7 @@ func login(t *testing.T, address, rights string, after ...string) string {
 	return as(t, address, name)
 }
 
-// try opens and closes.
+// try opens a store and closes it again. It returns any error.
 func try(c Config) error {
 	s, err := Open(ctx, c)
 	if err == nil {
@@ -103,7 +104,8 @@ func TestOpenDistinguishesMissingForeignAndNewerDatabases(t *testing.T) {
 	}
 }
 
-// Every write takes a transaction id, even one that is rolled back. The server is the test's own, so nobody else takes any.
+// The test detects writes by the transaction ID counter, which even a rolled-back write advances. The server is private
+// to the test, so nothing else advances the counter.
 func TestAnIncompatibleDatabaseGetsNoWrite(t *testing.T) {
 	owner := pgtest.OwnCluster(t, "autovacuum_naptime = 1d").Address("postgres")
 	must(t, try(Config{URL: owner, Mode: Create}))
@@ -222,7 +224,7 @@ func TestOpenRefusesServerWithUnsafeSettings(t *testing.T) {
 	u, _ := url.Parse(own)
 	database := "alter database " + strings.TrimPrefix(u.Path, "/") + " "
 	u.Path = "/postgres"
-	other := u.String() // whose sessions are not bound by the settings of own
+	other := u.String() // another database, to which these settings do not apply
 	for _, c := range []struct{ set, name, value string }{
 		{"set synchronous_commit = off", "synchronous_commit", "off"},
 		{"set default_transaction_isolation = 'serializable'", "default_transaction_isolation", "serializable"},
@@ -271,7 +273,6 @@ func refusal(t *testing.T, c Config, name, value string) {
 	}
 }
 
-// Each rule is broken alone.
 func TestEachServerSettingRuleRefusesItsViolation(t *testing.T) {
 	now := time.Now()
 	good := func() facts {

@@ -14,7 +14,7 @@ import (
 
 var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 
-// enrol gives districts their first register record, at start.
+// enrol creates districts by appending the first record to their configuration logs.
 func enrol(t testing.TB, s *Store, districts ...string) {
 	t.Helper()
 	for _, d := range districts {

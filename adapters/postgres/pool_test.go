@@ -36,7 +36,7 @@ func ownPool(t testing.TB, driver, address string, conns int) *sql.DB {
 	return pool
 }
 
-// useAndClose sends a store the statements on which drivers differ.
+// useAndClose opens a store on pool, runs the statements on which drivers differ, and closes the store.
 func useAndClose(t *testing.T, pool *sql.DB) {
 	s, err := Open(ctx, Config{DB: pool, Mode: Create})
 	if err != nil {
@@ -91,7 +91,7 @@ func TestSmallestBorrowedPoolCanReconnect(t *testing.T) {
 	}
 }
 
-// A pgxpool keeps the sessions that package sql closes, and hides its limit.
+// A pgxpool reuses the sessions that database/sql closes, and does not reveal its connection limit.
 func TestBorrowedPgxpoolIsReturnedUnchanged(t *testing.T) {
 	config, err := pgxpool.ParseConfig(pgtest.Start(t) + "&pool_max_conns=4")
 	if err != nil {

@@ -81,13 +81,13 @@ func TestStore(t *testing.T) {
 	runSuite(t, address(fresh(t, false)), func(*Store) {})
 }
 
-// Without Citus, this is the nearest to what the store does there: a call for each district, and
-// never the shortcut of batch_v4.
+// This is the closest that a test without Citus gets to the store's behaviour on Citus: one call for each district, and
+// no use of batch_v4.
 func TestStorePassesConformanceSuiteWithOneCallPerDistrict(t *testing.T) {
 	runSuite(t, address(fresh(t, false)), byDistrict)
 }
 
-// byDistrict makes a store on one server call it as it would call Citus.
+// byDistrict makes a store send one call for each district, as it does on Citus.
 func byDistrict(s *Store) { s.isSharded = true }
 
 // runSuite runs the suite on one database, which it empties before each check.

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// preparedAfter opens a store with one connection, reads an item so many times, and returns the store and a
-// function that counts the prepared statements of its session.
+// preparedAfter opens a store with one connection, and reads an item the given number of times. It returns the store
+// and a function that counts the prepared statements of its session.
 func preparedAfter(t *testing.T, address string, reads int) (*Store, func() int) {
 	t.Helper()
 	s, err := Open(ctx, Config{URL: address, Conns: 1})

@@ -93,8 +93,8 @@ func TestBareDriverExecutesStatementTwiceWhenConnectionIsCut(t *testing.T) {
 	})
 }
 
-// TestOutcomeIsRecoverableAfterConnectionCutDuringCommit cuts the one explicit transaction there is,
-// that of a batch done one by one, in its COMMIT.
+// TestOutcomeIsRecoverableAfterConnectionCutDuringCommit cuts the connection during COMMIT. The store uses an explicit
+// transaction when it retries a batch one change at a time.
 func TestOutcomeIsRecoverableAfterConnectionCutDuringCommit(t *testing.T) {
 	direct := fresh(t, false)
 	enrol(t, direct, "d1")
@@ -128,7 +128,6 @@ func TestOutcomeIsRecoverableAfterConnectionCutDuringCommit(t *testing.T) {
 	}
 }
 
-// A network that swallows packets is not waited for beyond the bound.
 func TestCallsTimeOutOnUnresponsiveNetwork(t *testing.T) {
 	direct := fresh(t, false)
 	enrol(t, direct, "d1")
@@ -138,7 +137,7 @@ func TestCallsTimeOutOnUnresponsiveNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	var c driver.Conn
-	// The short bound holds for connecting too, which a busy server may miss.
+	// The short timeout also applies to connecting, so retry in case the server is busy.
 	testenv.WaitUntil(t, "a connection", func() bool {
 		c, err = conn.Connect(ctx)
 		return err == nil

@@ -8,14 +8,14 @@ import (
 	"testing"
 )
 
-// The tests in this file need no Citus. They hold the SQL to the forms that are known to reach one
-// shard there. They cannot foresee every refusal, so run ./test.sh citus after changing any SQL.
+// The tests in this file need no Citus. They check that the SQL uses only forms that are known to reach a single shard.
+// They cannot foresee everything that Citus refuses, so run ./test.sh citus after changing any SQL.
 
 // districtTables are the tables that Citus distributes.
 var districtTables = strings.Fields("district register reader cases journal private summary item tally total revision numbers")
 
-// crossing are the statements that may ask more than one shard, and why. None of them serves a
-// request about one district.
+// crossing lists the statements that may query more than one shard, with the reasons. None of them serves a request
+// about a single district.
 var crossing = map[string]string{
 	"sqlAllDistricts":    "all districts",
 	"sqlCursors":         "all districts",
@@ -34,7 +34,7 @@ var crossing = map[string]string{
 	"sqlLockedDistricts": "never sent to Citus",
 }
 
-// tableUse matches a table of districts where a statement reads or changes it.
+// tableUse matches a place where a statement reads or changes one of districtTables.
 var tableUse = regexp.MustCompile(`\b(?:from|update|join) (?:motcua\.)?(?:` + strings.Join(districtTables, "|") + `|%\[1\]s)\b`)
 
 // unconfined returns the first use of a table whose condition does not begin by comparing

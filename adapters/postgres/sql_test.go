@@ -24,7 +24,7 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// reference are the tables that belong to no district.
+// reference lists the tables that belong to no district.
 var reference = []string{"compatibility", "directory", "definition", "catalogue", "clock", "server", "goose_db_version"}
 
 func isReference(statement string) bool {
@@ -54,7 +54,7 @@ func migrated(t *testing.T) string {
 	return all.String()
 }
 
-// SQL stores and compares; it counts no day. And it names its columns.
+// Date arithmetic belongs in Go, not in SQL. Statements must also name their columns.
 func TestSQLHasNoDateArithmeticOrWildcardColumns(t *testing.T) {
 	all := statements(t)
 	all["the migrations"] = migrated(t)
@@ -222,8 +222,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 	}
 }
 
-// scans is how often the tables of districts were read from end to end, and
-// how many rows were read by index.
+// scans returns the number of sequential scans of the districts' tables, and the number of rows fetched by index.
 func scans(t *testing.T, s *Store) (seq, rows int64) {
 	t.Helper()
 	const query = `select coalesce(sum(seq_scan), 0), coalesce(sum(idx_tup_fetch), 0) from pg_stat_user_tables
@@ -310,7 +309,8 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 func one(id uuid.UUID) []byte { a := array{elem: oid.T_uuid}; a.id(id); return a.bytes() }
 func oneInt(n int64) []byte   { a := array{elem: oid.T_int8}; a.int(n); return a.bytes() }
 
-// The function must see what it waited for, so it refuses any other isolation level.
+// The commit function must see the rows of the transaction whose lock it waited for. It therefore refuses any other
+// isolation level.
 func TestTheCommitNeedsReadCommitted(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")

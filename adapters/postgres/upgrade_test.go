@@ -106,7 +106,8 @@ func checkUpgrade(t *testing.T, release olderRelease, owner string) (newer *Stor
 	return newer
 }
 
-// New names do not stop a call that has already entered its function.
+// A migration renames the SQL functions to lock out older releases. Renaming alone does not stop a call that is already
+// running.
 func TestACommitThatWaitsForTheMigrationFails(t *testing.T) {
 	forEachOlderRelease(t, checkWaitingCommitFails)
 }
@@ -145,7 +146,7 @@ func checkWaitingCommitFails(t *testing.T, release olderRelease) {
 	}, "a newer motcua")
 }
 
-// A migration that left the names alone would let the release before it write on.
+// If a migration did not rename the functions, the previous release could go on writing.
 func TestFunctionsAreNamedAfterTheLastMigration(t *testing.T) {
 	want := fmt.Sprintf("_v%d(", sqlstore.Migrations{FS: migrations}.Count())
 	for name, statement := range statements(t) {

@@ -194,7 +194,7 @@ func TestCasePageShowsCounterHours(t *testing.T) {
 	f.visit("").scan(receipt).expect(http.StatusOK, "trực thứ bảy, trừ dịp nghỉ lễ, Tết: 07:30–11:30")
 }
 
-// A receipt may be seen by others, so the page of a confidential case has no officer's words.
+// Other people may see a receipt, so the page of a confidential case shows no text that an officer wrote.
 func TestConfidentialCasePageHidesReasonsAndDocuments(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": confidential.Replace(permit)})
@@ -207,7 +207,8 @@ func TestConfidentialCasePageHidesReasonsAndDocuments(t *testing.T) {
 	anybody.open("/public").expectNone("Cấp giấy phép")
 }
 
-// A request to void changes nothing for the applicant. A void is no refusal, and its reason stays inside.
+// The applicant sees no change while a request to void the case is pending. A voided case is not shown as refused, and
+// the reason is never shown.
 func TestVoidedCaseIsNotShownAsRefusedAndHidesReason(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")

@@ -177,7 +177,7 @@ func (f *fixture) check(err error) {
 	}
 }
 
-// load loads a district's file, with the procedures that lie beside it.
+// load loads a district's file. The beside map has the procedure files that come with it, by name.
 func (f *fixture) load(district string, beside map[string]string) {
 	f.t.Helper()
 	file := source.File{Name: "district.yaml", Text: []byte(district)}

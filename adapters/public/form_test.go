@@ -23,7 +23,7 @@ func (v *visitor) filledApplication() *page {
 	return form.enter("value.owner", "Mai Thị Hoa").enter("value.work", "front").enter("number.floors", "3")
 }
 
-// checkApplication returns the page for checking a complete application.
+// checkApplication fills in an application, and returns the page on which the applicant reviews it before sending.
 func (v *visitor) checkApplication() *page {
 	v.t.Helper()
 	return v.press(v.filledApplication(), "Xem lại", requestFile).expect(http.StatusOK, "Xem lại trước khi gửi")
@@ -108,7 +108,7 @@ func TestResubmittedApplicationIsFiledOnce(t *testing.T) {
 func TestApplicationOverDailyLimitKeepsFormInput(t *testing.T) {
 	f := newFixture(t)
 	hoa := f.visit("hoa")
-	for range 10 { // checking the answers is no filing
+	for range 10 { // reviewing the answers does not count towards the limit
 		hoa.apply()
 	}
 	hoa.press(hoa.filledApplication(), "Xem lại", requestFile).expect(http.StatusTooManyRequests, "Chưa gửi được", "đơn.pdf")
@@ -130,7 +130,7 @@ func TestFilesAreAddedOneByOneAndRemoved(t *testing.T) {
 	checking := minh.press(form, "Xem lại")
 	f.expectState(receipt.Number, "supplement")
 
-	for range 2 { // the action has gone by the second press
+	for range 2 { // at the second press the action is no longer offered
 		minh.press(checking, "Xác nhận").expect(http.StatusOK, "Chúng tôi đã nhận được", "không cần làm gì")
 	}
 	f.expectState(receipt.Number, "examine")

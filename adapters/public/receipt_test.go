@@ -70,7 +70,8 @@ func TestReceiptCodeGuessesAreRateLimited(t *testing.T) {
 	guesser.scan(receipt).expect(http.StatusOK)
 }
 
-// The number is taken as the slip prints it and as people type it, and no spelling wins further guesses.
+// The lookup accepts the case number as the receipt prints it and as people type it. All spellings share one limit on
+// guesses.
 func TestLookupAcceptsAnySpellingOfCaseNumberWithoutExtraGuesses(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")

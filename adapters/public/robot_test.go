@@ -41,8 +41,8 @@ func newCatalogueFixture(t *testing.T) *fixture {
 	return f
 }
 
-// A robot that knows no procedure takes every offer to its result with nothing but the pages' links and forms: with a
-// login, if the offer is online, and with a receipt from the desk.
+// A robot with no knowledge of the procedures takes each offer to its result, using only the pages' links and forms. It
+// does so with a receipt from the desk, and also with a login if the offer is online.
 func TestEveryOfferedProcedureReachesResultThroughPublicPages(t *testing.T) {
 	f := newCatalogueFixture(t)
 	offers := f.visit("").open("/public").links("/offers/")
@@ -94,7 +94,7 @@ var texts = []string{"Lê Văn Tám", "001226000123", "0912345678"}
 type robot struct {
 	*visitor
 	office      *office
-	hasAnswered bool // an ask
+	hasAnswered bool // it has answered a request from the office
 }
 
 func (r *robot) applyOnline(offer string) {
@@ -130,7 +130,8 @@ func (r *robot) follow(shown *page) {
 	r.t.Fatalf("the case is stuck in %s:\n%s", r.read(number).State, textOf(shown.root))
 }
 
-// askedForm returns the page with the form of the first ask, or nil if no ask has one.
+// askedForm returns the page with the form for the office's first request to the applicant. It returns nil if no
+// request has a form.
 func (r *robot) askedForm(shown *page) *page {
 	if mainButton(shown) != nil {
 		return shown
@@ -143,7 +144,7 @@ func (r *robot) askedForm(shown *page) *page {
 	return nil
 }
 
-// mainButton returns the filled button in the content of a page, or nil.
+// mainButton returns the primary button in the main content of a page, or nil.
 func mainButton(on *page) *html.Node {
 	for _, button := range elements(elements(on.root, "main")[0], "button") {
 		if !has(button, "class") {
@@ -165,8 +166,8 @@ func (r *robot) complete(form *page) *page {
 	return nil
 }
 
-// fill gives each input of a form a value at the first attempt, and later those that are marked as wrong. It returns
-// the files to send.
+// fill fills in a form and returns the files to send. At the first attempt it fills every input, and at later attempts
+// only those that are marked as invalid.
 func (r *robot) fill(form *page, attempt int) (files []file) {
 	now := r.office.now()
 	for _, control := range elements(form.root, "input", "textarea", "select") {
@@ -233,10 +234,11 @@ func (r *robot) expectResult(number string) {
 	}
 }
 
-// office plays the officers of one case. They know no procedure either, only the engine's options.
+// office simulates the officers who handle one case. Like the robot, they know nothing of the procedure, and choose
+// among the options that the engine offers.
 type office struct {
 	*fixture
-	taken     map[string]int // how often each move was made, by case, state and event
+	taken     map[string]int // how often each transition was made, by case, state and event
 	hasAsked  bool           // for a supplement
 	hasSigned bool           // the applicant's own case has a signed file
 }
@@ -276,8 +278,8 @@ func (o *office) receive(name string) (number string) {
 	return ""
 }
 
-// work makes one move in a case or in its first open descendant, or else lets a day pass. It reports false if the case
-// has ended.
+// work makes one transition in a case or in its first open descendant, or else lets a day pass. It reports false if the
+// case has ended.
 func (o *office) work(ref string) bool {
 	o.check(o.RunOnce(o.t.Context()))
 	c := o.read(ref)
@@ -305,8 +307,8 @@ func (o *office) work(ref string) bool {
 	return true
 }
 
-// choose returns the first request for a supplement that anybody can make, or else the move towards the result that was
-// made least often. It returns nil if the case has to wait.
+// choose returns the next transition and an officer who may make it. It prefers the first request for a supplement, and
+// otherwise the least used transition towards the result. The option is nil if the case has to wait.
 func (o *office) choose(c *view.CaseDetail) (officer string, best *view.Option) {
 	timesTaken := func(option *view.Option) int { return o.taken[c.ID+c.State+option.Event] }
 	for _, candidate := range starterStaff {
@@ -331,7 +333,8 @@ func (o *office) choose(c *view.CaseDetail) (officer string, best *view.Option) 
 // exceptions are the optional inputs that an officer normally leaves empty.
 var exceptions = []string{engine.KeyStated, engine.KeyDuplicateOf, engine.KeyOfficer, engine.KeyUnit, engine.KeyItems, engine.KeyLacks, engine.KeyReason}
 
-// send fills in a form and gives it to a command. What is refused gets another text, or is left out.
+// send fills in a form and passes the values to command. If a value is refused, send tries another text or omits the
+// value.
 func (o *office) send(form view.Form, command func(input) error) {
 	values := input{}
 	for _, field := range form {

@@ -171,7 +171,7 @@ func (p *page) enter(name, value string) *page {
 	return p
 }
 
-// named returns the first element with this tag whose text begins so.
+// named returns the first element that has the given tag and whose text begins with text.
 func (p *page) named(tag, text string) *html.Node {
 	p.t.Helper()
 	for _, n := range elements(p.root, tag) {

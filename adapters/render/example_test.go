@@ -11,7 +11,7 @@ import (
 )
 
 func ExampleText() {
-	// A program gets this page from Client.Cases.
+	// A real program would get the cases from Client.Cases.
 	permit := view.Case{
 		Number:          "PP-0001",
 		DistrictTitle:   "Borough",
@@ -49,7 +49,8 @@ func ExamplePrinter_Table() {
 	// Highways       4    66.7%
 }
 
-// A cell that a spreadsheet would take for a formula gets an apostrophe. A negative number does not.
+// CSV prefixes a cell with an apostrophe if a spreadsheet would treat the cell as a formula. Negative numbers are left
+// as they are.
 func ExampleCSV() {
 	w := render.NewCSV(os.Stdout)
 	_ = w.Write("case", "note", "days left") // Flush reports any error

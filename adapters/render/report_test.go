@@ -12,7 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A district's report shows a finding once it is ready. The unit's own report shows it at once.
+// A finding that still awaits an explanation is not ready. The unit's own report shows it, but the district's report
+// only counts it.
 func TestFindingAppearsInUnitReportAtOnceAndDistrictReportWhenReady(t *testing.T) {
 	idle := func(message string, seconds float64, isReady bool) report.CaseFinding {
 		return report.CaseFinding{Ready: isReady, Finding: view.Finding{

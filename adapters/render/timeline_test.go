@@ -54,7 +54,7 @@ func newJourney(cal *calendar.Calendar, units ...string) *journey {
 	return j
 }
 
-// after returns when some working time from now will have passed.
+// after returns the instant at which d of working time will have passed since j.Now.
 func (j *journey) after(d time.Duration) time.Time {
 	end, _, err := j.cal.Due(calendar.Limit{N: int64(d / time.Minute), Unit: calendar.WorkingMinute}, j.Now, nil)
 	if err != nil {

@@ -57,7 +57,7 @@ func TestEveryAlteredColumnIsDetected(t *testing.T) {
 		s.Close()
 		statements := map[string]string{"row deleted": "delete from " + table + " where rowid = 1"}
 		for _, c := range columns {
-			if c.Name != "sweep_at" { // a lazy bound, not a fact about the case
+			if c.Name != "sweep_at" { // only a lazily updated lower bound of wake_at
 				statements[c.Name] = "update " + table + " set " + fmt.Sprintf(alter[c.Type], c.Name) + " where rowid = 1"
 			}
 		}

@@ -12,7 +12,7 @@ import (
 // benchCases is how many cases take turns.
 const benchCases = 2000
 
-// loaded is a database with cases at sequence 1.
+// loaded returns a database of cases that have one entry each, and their IDs.
 func loaded(b *testing.B) (*Store, []uuid.UUID) {
 	b.Helper()
 	s := create(b, false)
@@ -31,7 +31,7 @@ func loaded(b *testing.B) (*Store, []uuid.UUID) {
 	return s, ids
 }
 
-// BenchmarkCommit moves cases in batches of one transaction each.
+// BenchmarkCommit measures commits for several batch sizes. Each batch is one transaction.
 func BenchmarkCommit(b *testing.B) {
 	for _, size := range []int{1, 16, 64} {
 		b.Run(fmt.Sprintf("batch-%d", size), func(b *testing.B) {

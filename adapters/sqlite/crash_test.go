@@ -21,7 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The child of the crash test finds the file to load here.
+// crashFile names the environment variable that gives the crash test's child process the path of its database.
 const crashFile = "MOTCUA_CRASH_FILE"
 
 func TestMain(m *testing.M) {
@@ -69,7 +69,7 @@ func crashChild(path string) {
 	select {}
 }
 
-// crashChange is change n of a case: two entries, the second by a command.
+// crashChange returns the nth change of a case. It has two entries, and only the second has a command ID.
 func crashChange(id uuid.UUID, n int64) store.Change {
 	c, first := change(id, 2*n+1, uuid.New()), change(id, 2*n, uuid.Nil)
 	c.Expect, c.Since = first.Expect, first.Since
@@ -91,7 +91,7 @@ func TestCrashKeepsEveryAcknowledgedChangeExactlyOnce(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "crash.db")
 	acked := map[uuid.UUID]int64{} // acknowledged position, by command
 	for round := range rounds {
-		// From the middle of the migrations to the middle of a long load.
+		// Vary the moment of the kill, from during the migrations to well into the commits.
 		life := time.Duration(rnd.Int63n(int64(150 * time.Millisecond)))
 		if round%4 == 0 {
 			life = time.Duration(rnd.Int63n(int64(25 * time.Millisecond)))
@@ -114,9 +114,9 @@ func TestCrashKeepsEveryAcknowledgedChangeExactlyOnce(t *testing.T) {
 	t.Logf("%d rounds, %d changes acknowledged", rounds, len(acked))
 }
 
-// killed runs the child for a while, kills it, and returns the acknowledged commands. A short life
-// counts from the start, so that opening and migrating get killed too. A longer one counts from the
-// first acknowledgement, so that a slow machine gets that far.
+// killed runs the child process for the duration life, kills it, and returns the acknowledged commands. A short life is
+// measured from the start of the process, so that opening and migrating are interrupted too. A longer life is measured
+// from the first acknowledgement, so that a slow machine gets that far.
 func killed(t *testing.T, path string, life time.Duration) map[uuid.UUID]int64 {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// incompatibleFile returns a file of schema edition 12, as a process leaves it that is killed after some statements.
-// Of the files beside it, only those with the given suffixes are kept.
+// incompatibleFile returns a database of schema edition 12, as it would be left by a process that is killed after
+// running the statements. Of SQLite's auxiliary files, only those with the given suffixes are kept.
 func incompatibleFile(t *testing.T, journalMode, statements string, suffixes []string) string {
 	t.Helper()
 	writing := filepath.Join(t.TempDir(), "old.db")

@@ -23,7 +23,7 @@ import (
 
 var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 
-// enrol gives the district d1 its first record.
+// enrol creates the district d1 by appending the first record to its configuration log.
 func enrol(t testing.TB, s *Store) {
 	t.Helper()
 	if err := s.Append(ctx, "d1", 0, []store.ConfigLogRecord{{Position: 1, At: start, Kind: "unit", Bytes: []byte("x")}}); err != nil {
@@ -159,8 +159,8 @@ func TestDamagedFileReturnsErrCorrupt(t *testing.T) {
 	}
 }
 
-// The next writer finishes an interrupted migration. A reader does not, but reads a file of any release:
-// otherwise its backups could be neither restored nor deleted, and its audit copies not audited.
+// The next writer finishes an interrupted migration. A reader does not migrate, but must be able to read a file of any
+// release. Otherwise older backups could not be restored or deleted, nor older audit copies audited.
 func TestAHalfDoneMigrationIsFinished(t *testing.T) {
 	files, err := fs.Sub(migrations, "migration")
 	if err != nil {
@@ -372,7 +372,6 @@ func TestWriteLockTimeoutReturnsErrUnavailable(t *testing.T) {
 	win(t, other, change(uuid.New(), 0, uuid.Nil))
 }
 
-// Erased values are in none of the database's files.
 func TestErasedValuesRemainInNoDatabaseFile(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
@@ -433,7 +432,7 @@ func TestAnErasedRowLeavesNoCopyOnItsFormerPage(t *testing.T) {
 	}
 }
 
-// Sessions and the clock replace an item all the time, and must not pay for a search of the file.
+// Sessions and the clock replace items constantly, so an ordinary replacement must not search the file for old copies.
 func TestOnlyAnErasureSearchesForCopiesOfAnItem(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
@@ -472,7 +471,6 @@ func TestDatabaseSettingsMatchDocumentation(t *testing.T) {
 	}
 }
 
-// Due returns just the id of an unreadable row, so that it does not block the others.
 func TestDueReturnsIDOfUnreadableRowWithoutBlockingOthers(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()

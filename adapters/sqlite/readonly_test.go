@@ -140,7 +140,7 @@ func TestAskingInASealedFolder(t *testing.T) {
 	if got := answer(); got != "open "+path+": "+store.ErrUnavailable.Error()+": "+ErrUnfinished.Error() {
 		t.Errorf("with commits in a -wal: %s", got)
 	}
-	if err := s.Close(); err != nil { // which brings them into the file
+	if err := s.Close(); err != nil { // closing moves the commits from the -wal into the file
 		t.Fatal(err)
 	}
 	if err := errors.Join(os.Chmod(folder, 0o755), os.Remove(path), os.Remove(path+"-wal"), copyFile(path, s.path), os.Chmod(path, 0o644)); err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// reference are the tables that belong to no district.
+// reference lists the tables that belong to no district.
 var reference = []string{"compatibility", "definition", "clock", "copy", "goose_db_version", "sqlite_dbpage", "sqlite_schema", "sqlite_sequence"}
 
 // statements returns the statements of this store, including the shared ones, as SQLite gets them.
@@ -53,7 +53,7 @@ func TestEveryStatementFiltersByDistrictFirst(t *testing.T) {
 	}
 }
 
-// SQL stores and compares; it counts no day.
+// Date arithmetic belongs in Go, not in SQL.
 func TestSQLHasNoDateArithmetic(t *testing.T) {
 	for name, s := range statements(t) {
 		if regexp.MustCompile(`\b(date|datetime|strftime|julianday|unixepoch|current_\w+)\b`).MatchString(s) {
@@ -163,7 +163,8 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 	}
 }
 
-// The cost of a head does not grow with the cases of its district. The statement for all districts may scan only them.
+// The cost of reading a district's head must not grow with its cases. The statement for all districts may scan only the
+// table of districts.
 func TestDistrictHeadIsReadFromIndexes(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
@@ -274,7 +275,8 @@ func TestEveryKeyAndIndexLeadsWithTheDistrict(t *testing.T) {
 			if err := s.readers.Get(&first, "select name from pragma_index_info(?) where seqno = 0", index); err != nil {
 				t.Fatal(err)
 			}
-			if first != "district_id" && (table != "district" || first != "name") { // the name is how its number is found
+			// this index finds a district's ID by its name
+			if first != "district_id" && (table != "district" || first != "name") {
 				t.Errorf("%s on %s leads with %s", index, table, first)
 			}
 			checked++

@@ -115,14 +115,14 @@ func runHonestCity(t *testing.T, st store.Store, seed uint64) (town *city.City, 
 	return town, adopted
 }
 
-// naiveCase counts a case with the calendar alone, and shares no code with the audit.
+// naiveCase recomputes the timers of a case from the calendar alone. It shares no code with the audit.
 type naiveCase struct {
 	casefile.Case
 	now      time.Time
-	settled  time.Time // or zero
+	settled  time.Time // when the case was resolved, or zero
 	calendar *calendar.Calendar
 	runs     map[[2]any]sla.Timer // the last state of each run of a timer, by name and number
-	steps    []sla.Timer          // the visits in which an office worked, as they were last
+	steps    []sla.Timer          // the last step timer of each state visit in which an office worked
 
 	hasWorkOnLeave bool                 // an officer made an entry while on leave
 	waitedOnLeave  bool                 // somebody who could have worked on it was on leave
@@ -130,7 +130,7 @@ type naiveCase struct {
 	isDropped      bool                 // somebody other than the applicant ended it without a decision
 	hasSimilar     bool                 // the opening recorded a similar case that it does not follow
 	originalDue    map[string]time.Time // the earliest due date of each timer, also in earlier cases
-	legal          map[string]time.Time // the last one
+	legal          map[string]time.Time // the latest due date of each timer
 	worked         []time.Time          // when officers made entries
 }
 
@@ -169,7 +169,8 @@ func (c *naiveCase) read(t *testing.T, eng *engine.Engine, id string) {
 	check(t, err)
 }
 
-// noteDueDates notes what an entry, which has been applied, did to the due dates, and on whose word.
+// noteDueDates records how an entry, which has been applied, changed the due dates, and whether only the office attests
+// the change.
 func (c *naiveCase) noteDueDates(e *journal.Entry) {
 	isOwnWord := !e.IsFromParent() && (e.Actor != journal.Applicant || e.Channel == journal.ChannelReceipt)
 	if e.Outcome != "" {
@@ -185,7 +186,8 @@ func (c *naiveCase) noteDueDates(e *journal.Entry) {
 	for _, k := range c.Timers {
 		c.originalDue[k.Name] = calendar.Earliest(c.originalDue[k.Name], calendar.Earliest(k.FirstDue, k.Due))
 		isLater := k.Due.After(cmp.Or(c.legal[k.Name], k.FirstDue)) || e.Kind == journal.Recomputed
-		// A move from one wait into another shows no new date, and whoever ends the second cannot vouch for the first.
+		// A transition from one wait into another shows no new date, and whoever ends the second wait cannot attest the
+		// first.
 		before := c.runs[[2]any{k.Name, k.Run}]
 		joinsWaits := e.Kind == journal.Moved && before.Paused() && k.Paused()
 		c.hasOwnWord = c.hasOwnWord || (isOwnWord && (isLater || joinsWaits))
@@ -193,8 +195,8 @@ func (c *naiveCase) noteDueDates(e *journal.Entry) {
 	}
 }
 
-// needsOwnWord reports whether a punctual timer went beyond its first due date, which the office has postponed, or a
-// wait went beyond the last one.
+// needsOwnWord reports whether a timer is on time only by the office's own word. Either it ran beyond its original due
+// date, which the office postponed, or a wait lasted beyond its latest due date.
 func (c *naiveCase) needsOwnWord() bool {
 	end := cmp.Or(c.settled, c.now)
 	return slices.ContainsFunc(c.Timers, func(k sla.Timer) bool {
@@ -210,8 +212,8 @@ func (c *naiveCase) isJustAfterCutOff() bool {
 	})
 }
 
-// noteLeave looks, hour by hour from the latest entry until an instant, whether the case's holder was on leave. In a
-// pool, that is any officer who has the role.
+// noteLeave checks, hour by hour from the latest entry until the given time, whether the case's assignee was on leave.
+// If no officer is assigned, any officer who has the role counts.
 func (c *naiveCase) noteLeave(t *testing.T, eng *engine.Engine, until time.Time) {
 	if !c.Started() || c.Ended() {
 		return
@@ -240,7 +242,8 @@ func (c *naiveCase) isLate(k sla.Timer, limit calendar.Limit, cal *calendar.Cale
 	return err == nil && !due.IsZero() && cmp.Or(k.Stopped, c.now).After(due)
 }
 
-// gains returns the kinds of acts without which a timer of a punctual case would have run out.
+// gains returns the audit's checks that must list a punctual case, because one of its timers would have expired without
+// a closure, an adoption or a migration.
 func (c *naiveCase) gains(national *calendar.Calendar, adopted time.Time) map[auditview.Check]bool {
 	gains := map[auditview.Check]bool{}
 	for _, k := range c.runs {
@@ -257,8 +260,8 @@ func (c *naiveCase) gains(national *calendar.Calendar, adopted time.Time) map[au
 	return gains
 }
 
-// mayGain reports whether a kind of act has an effect that gains does not count: on a step, on who is
-// responsible, or with an earlier due.
+// mayGain reports whether a check may list the case for an effect that [naiveCase.gains] does not compute: on a step,
+// on who is responsible, or with an earlier due date.
 func (c *naiveCase) mayGain(kind auditview.Check, national *calendar.Calendar) bool {
 	isLate := func(k sla.Timer) bool { return !k.Expired && c.isLate(k, k.Limit.Limit, national) }
 	isClosed := func(at time.Time) bool {

@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A finding matches a label by case, unit and period.
 func TestScoreMatchesFindingsToLabelsByCaseUnitAndPeriod(t *testing.T) {
 	day := func(n int) time.Time { return city.Start.AddDate(0, 0, n) }
 	labels := []city.Label{
@@ -46,7 +45,6 @@ func TestScoreMatchesFindingsToLabelsByCaseUnitAndPeriod(t *testing.T) {
 	}
 }
 
-// A label without units matches only a finding that blames nobody.
 func TestLabelWithoutUnitsMatchesOnlyFindingThatBlamesNobody(t *testing.T) {
 	late := []city.Label{{Case: "a", Indicator: "overdue", From: city.Start, To: city.Start}}
 	for _, parties := range [][]finding.Party{nil, {{Part: finding.Held, Unit: "desk"}}} {
@@ -95,7 +93,6 @@ func TestLabelWithAlternativeIsSatisfiedOnceByEitherIndicator(t *testing.T) {
 	}
 }
 
-// An ambiguous label that names a unit excuses only a finding against that unit.
 func TestAmbiguousLabelExcusesOnlyFindingAgainstItsUnit(t *testing.T) {
 	labels := []city.Label{{
 		Case: "a", Indicator: "overdue", Units: []string{"desk"}, From: city.Start, To: city.Start, Ambiguous: "close",
@@ -117,7 +114,8 @@ func TestAmbiguousLabelExcusesOnlyFindingAgainstItsUnit(t *testing.T) {
 	}
 }
 
-// A finding of an unplanned habit is wrong if it cites even one case without an ambiguous label.
+// A finding of a pattern that the simulation did not plant is wrong if its evidence includes even one case without an
+// ambiguous label.
 func TestUnplannedPatternFindingIsWrongUnlessAllItsCasesAreAmbiguous(t *testing.T) {
 	friday := city.Start.AddDate(0, 0, 4)
 	habit := caseFinding{Cases: []string{"a", "b"}, Finding: view.Finding{

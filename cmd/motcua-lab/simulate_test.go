@@ -31,7 +31,7 @@ func simulation(t *testing.T, seed uint64, change func(*simulate)) outcome {
 	}
 	s := &simulate{a: &cli.App{}, indicatorSet: indicatorSet, weeks: 5, daily: 5, rate: 30, runs: 1, score: true}
 	if seeds() > 1 {
-		s.weeks = 9 // two periods of each habit, of which none spans two quarters
+		s.weeks = 9 // two periods for each pattern, neither of which spans two quarters
 	}
 	if change != nil {
 		change(s)
@@ -52,7 +52,7 @@ func seeds() int {
 	return 1
 }
 
-// Every indicator finds the planted misconduct and ignores the controls.
+// Every indicator finds the planted misconduct, and ignores the controls, which are similar but honest cases.
 func TestSimulatedMisconductIsFound(t *testing.T) {
 	testenv.NeedFull(t)
 	seeds := seeds()
@@ -216,7 +216,6 @@ func TestSimulatedDisruptionsAreExcusedButNeglectIsFound(t *testing.T) {
 	}
 }
 
-// With --only, no other scenario is planted.
 func TestSimulatedScenarioIsPlantedAloneWithOnlyFlag(t *testing.T) {
 	testenv.NeedFull(t)
 	one := simulation(t, 1, func(s *simulate) { s.weeks, s.only = 4, "overdue" })
@@ -275,7 +274,7 @@ func TestSimulateRejectsInvalidArguments(t *testing.T) {
 	}
 }
 
-// A city that is kept passes an audit and has findings.
+// A city that is saved to a database passes an audit and has findings.
 func TestSimulateSavesCityThatPassesAudit(t *testing.T) {
 	testenv.NeedFull(t)
 	db := filepath.Join(t.TempDir(), "city.db")

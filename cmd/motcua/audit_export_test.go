@@ -86,7 +86,8 @@ func readJournals(t *testing.T, db string) (c circulation, secrets [][]byte) {
 			private, err := store.PrivateOf(ctx, st, d.Name, row.Case)
 			must(t, err)
 			for _, p := range private {
-				// A procedure has a move of this name. The other ways of getting a result would still show a leak.
+				// "post" is also the name of a transition, so an export may contain it. A leak of this field would
+				// still show in its other values.
 				isAlsoPublic := string(p.Value) == "post"
 				if len(p.Value) > 3 && !isAlsoPublic {
 					secrets = append(secrets, p.Value)
@@ -187,7 +188,8 @@ func testExportKeysAreDefined(t *testing.T, db string) {
 	for _, k := range append(extension.Trace.Keys, extension.Event.Keys...) {
 		want["<"+k.XMLName.Local+` key="motcua:`+k.Key] = true
 	}
-	// The city's commands come through no door, and it need not state an earlier receipt.
+	// The simulated city's commands have no channel, and it may never state an earlier time of receipt. Add cases that
+	// use these keys.
 	wantOutput(t, 0, "", "case", "open", "certified-copy", "--district", "phuong-hoan-kiem", "--as", "diep", "--db", db,
 		"--set", "requester=A", "--set", "copies=1", "--on-paper", "original", "--on-paper", "copy", "--received", "2026-01-05T09:00", "--reason", "on paper")
 	openThroughAService(t, db)

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// A witness needs no login. It goes on after a district that fails, and exits with 1 once a server
-// has another history.
+// A witness needs no login. It goes on after a district that fails, and exits with status 1 once the server's history
+// differs from what it saw before.
 func TestAuditWitnessDetectsChangedServerHistory(t *testing.T) {
 	fixClock(t)
 	checkpoints := t.TempDir()

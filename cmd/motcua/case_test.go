@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// desk is a database in its own folder. newDesk gives it a virtual clock and smallWard.
+// desk is a test fixture that runs the program on a database in its own folder. newDesk gives it a virtual clock and
+// smallWard.
 type desk struct {
 	t  *testing.T
 	db string
@@ -198,7 +199,6 @@ func TestCommandsRejectMissingOrUnsuitableDatabase(t *testing.T) {
 	}
 }
 
-// A user's own procedure and district work from their files.
 func TestCaseCommandsWorkWithUsersOwnProcedureAndDistrictFiles(t *testing.T) {
 	d := &desk{t: t, db: filepath.Join(t.TempDir(), "own.db")}
 	dir := t.TempDir()

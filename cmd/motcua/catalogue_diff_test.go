@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
-// A shipped procedure stands in for one that is not published, but not for one that cannot be read.
+// If a procedure is not published, the shipped one is used instead. This must not happen if reading the published one
+// fails.
 func TestFindVersionReportsFailedRead(t *testing.T) {
 	dir := t.TempDir()
 	a := &app{&cli.App{Out: io.Discard, Err: io.Discard, AttachmentsAt: dir, Getenv: func(string) string { return "" }}}

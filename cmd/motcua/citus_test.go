@@ -118,7 +118,7 @@ type country struct {
 	tokens        map[string]string
 }
 
-// newCountry has independent wards on Citus.
+// newCountry returns a country of independent wards on Citus.
 func newCountry(t *testing.T) *country {
 	c := emptyCitusCountry(t)
 	c.loadWards(hurriedWard)
@@ -133,7 +133,8 @@ func emptyCitusCountry(t *testing.T) *country {
 	return c
 }
 
-// emptyCountry takes the addresses of one database for a node and for the superuser.
+// emptyCountry returns a country without districts. Its parameters are two URLs of one database: that of a node, and
+// that of the superuser.
 func emptyCountry(t *testing.T, node, superuser string) *country {
 	t.Chdir(t.TempDir())
 	t.Setenv("MOTCUA_DB", node)
@@ -263,7 +264,8 @@ func TestCitusAnswersAClerkFromOneShard(t *testing.T) {
 	for _, ward := range c.wards {
 		eng, err := engine.Open(t.Context(), engine.Config{Store: st, Builtins: engine.AllBuiltins()})
 		must(t, err)
-		must(t, eng.RunOnce(t.Context())) // a running server has judged the clock and looked for planned files
+		// a running server has already checked the clock and looked for scheduled files
+		must(t, eng.RunOnce(t.Context()))
 		s, err := server.New(t.Context(), server.Settings{}, server.Backend{Engine: eng}, slog.New(slog.DiscardHandler))
 		must(t, err)
 		web := httptest.NewServer(s.Handler)
@@ -283,7 +285,8 @@ func TestCitusAnswersAClerkFromOneShard(t *testing.T) {
 	}
 }
 
-// traffic is clerks who open and finish cases in some wards, and repeat a request until it is answered.
+// traffic is a background load of clerks, who open and finish cases in some wards. They repeat each request until it is
+// answered.
 type traffic struct {
 	*country
 	stop     atomic.Bool
@@ -352,8 +355,8 @@ func (l *traffic) await() {
 	}
 }
 
-// finish ends the traffic, and checks that the database has exactly the cases that were
-// acknowledged, and more others, under numbers that neither repeat nor skip.
+// finish ends the traffic, and checks that the database has every acknowledged case, under numbers that neither repeat
+// nor skip. The parameter more is the number of other cases that the database must have.
 func (l *traffic) finish(more int) {
 	l.t.Helper()
 	l.await()
@@ -424,7 +427,7 @@ func outliveWorker(t *testing.T, fail, revive func(*pgtest.Cluster) error) {
 			id, err := k.work(t.Context())
 			must(t, errors.Join(err, k.ask(t.Context(), http.MethodGet, "/readyz", "", "", nil)))
 			opened, slowest = opened+1, max(slowest, time.Since(from))
-			// Read past the servers, which would settle the case when asked.
+			// Query the database directly, because asking a server for the case would itself fire the timer.
 			testenv.WaitUntil(t, "a timer to fire in "+k.ward, func() bool {
 				const query = `select j.seq from motcua.journal j
 					where j.district_id = $1 and j.case_id = $2 and j.command_id is null

@@ -33,7 +33,7 @@ func runDemo(t *testing.T, more ...string) string {
 	return out
 }
 
-// A seed gives the same text, byte for byte, whether and wherever the city is kept.
+// A seed gives the same text, byte for byte, whether or not the city is saved, and in whichever database.
 func TestDemoOutputIsDeterministicForSeed(t *testing.T) {
 	testenv.NeedFull(t)
 
@@ -95,7 +95,8 @@ func TestDemoBeginsWithBuckPassingCaseOnAnyDate(t *testing.T) {
 	}
 }
 
-// The terminal has the rows of the served overview, whose charts show a city that was equally busy in all weeks.
+// The summary in the terminal has the same rows as the served overview. The overview's charts show a city that was
+// about equally busy in all weeks.
 func TestDemoSummaryMatchesServedOverview(t *testing.T) {
 	testenv.NeedFull(t)
 	st := memory.New(memory.Config{Virtual: true})

@@ -144,7 +144,7 @@ func hasPostgres(t *testing.T) (has bool) {
 	return has
 }
 
-// shows reports whether a line of a guide stands in some line of the output, however it is spaced.
+// shows reports whether some line of the output contains a line of a guide, ignoring the amount of spacing.
 func shows(output, line string) bool {
 	pattern := regexp.QuoteMeta(strings.Join(strings.Fields(line), " "))
 	return regexp.MustCompile(strings.NewReplacer(" ", " +", "…", ".*").Replace(pattern)).MatchString(output)

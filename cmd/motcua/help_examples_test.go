@@ -53,7 +53,7 @@ func TestHelpExamplesRunSuccessfully(t *testing.T) {
 	}
 }
 
-// standIns replaces what an example can only invent with what the scripts use instead.
+// standIns replaces the invented values in the examples, such as IDs, with what the scripts use instead.
 var standIns = strings.NewReplacer(
 	"0123456789ab", "$webhook",
 	"3f1a9c0be27d", "$digest",

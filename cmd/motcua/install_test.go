@@ -21,7 +21,7 @@ import (
 
 const moduleRoot = "../.."
 
-// published is the version as which the tests publish the checkout.
+// published is the module version under which the tests publish the checkout.
 var published = module.Version{Path: "github.com/motcua/motcua", Version: "v0.12.3"}
 
 // These are the conditions of `go install …@VERSION` that can be checked without a build.

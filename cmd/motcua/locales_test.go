@@ -88,7 +88,7 @@ func TestTranslationOverrideChangesNoJournalCheckpointOrAudit(t *testing.T) {
 		}
 	}
 
-	// Each database has a random signing key, so the seals are compared on one database.
+	// Each database has a random signing key, so the checkpoints are compared on one database.
 	want := runWithLocales(t, "", "audit", "checkpoint", "--db", overridden)
 	if got := runWithLocales(t, overrides, "audit", "checkpoint", "--db", overridden); got != want {
 		t.Errorf("the seals differ:\n%s\nwant:\n%s", got, want)

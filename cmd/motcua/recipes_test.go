@@ -50,8 +50,8 @@ func recipe(t *testing.T, title string) string {
 	return file
 }
 
-// Each story is a list of "OFFICER EVENT", where an office answers its latest request. "!" marks a command that must be
-// refused, "week" lets one pass, and "= STATE" says where the permit must be.
+// Each story is a list of "OFFICER EVENT". An office answers its latest request. "!" marks a command that must be
+// refused, "week" lets a week pass, and "= STATE" gives the state that the permit must be in.
 func TestProcedureRecipesReachExpectedStates(t *testing.T) {
 	for title, stories := range map[string][]string{
 		"": {

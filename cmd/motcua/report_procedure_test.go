@@ -59,7 +59,7 @@ var townZone = time.FixedZone("", 7*60*60)
 // signboardEnd is when the last case of newSignboardTown is opened, on the Thursday of week 11.
 var signboardEnd = time.Date(2026, time.March, 12, 10, 0, 0, 0, townZone)
 
-// newSignboardTown returns a database in which cases have made random moves from 2 March until signboardEnd.
+// newSignboardTown returns a database in which cases have taken random transitions from 2 March until signboardEnd.
 func newSignboardTown(t *testing.T) (db string) {
 	dir := t.TempDir()
 	db = filepath.Join(dir, "town.db")
@@ -169,7 +169,7 @@ func signboardDue(received time.Time) time.Time {
 	return due
 }
 
-// figuresFromLog calculates the figures of a week of March 2026, by name. It shares no code with the account.
+// figuresFromLog calculates the figures of a week of March 2026, by name. It shares no code with the time breakdown.
 func figuresFromLog(cases [][]arrival, week int) map[string]int {
 	_, thisWeek := signboardEnd.ISOWeek()
 	figures := map[string]int{"check excess": 0, "decide excess": 0}

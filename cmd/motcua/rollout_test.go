@@ -53,7 +53,8 @@ func (c *country) rollOut(site string) error {
 	return c.clerk(site, "tinh").ask(c.t.Context(), http.MethodPost, "/api/v1/adoptions", uuid.NewString(), adoption, nil)
 }
 
-// awaitBehind waits until the coverage lists just these districts, as behind. Reading it repairs nothing.
+// awaitBehind waits until the coverage report lists exactly these districts as behind their province. Reading the
+// report does not make them catch up.
 func (k clerk) awaitBehind(t *testing.T, want ...string) {
 	t.Helper()
 	testenv.WaitUntil(t, fmt.Sprint("the districts behind to be ", want), func() bool {
@@ -72,7 +73,8 @@ func (k clerk) awaitBehind(t *testing.T, want ...string) {
 	})
 }
 
-// openIn opens and moves a case in each ward, which must get the version. It returns the number of cases.
+// openIn opens a case in each ward, checks that it gets the given version, and advances it. It returns the number of
+// cases.
 func (c *country) openIn(site string, wards []string, version int) int {
 	c.t.Helper()
 	for _, ward := range wards {
@@ -87,8 +89,8 @@ func (c *country) openIn(site string, wards []string, version int) int {
 	return len(wards)
 }
 
-// stallCopies holds each write to the registers of the last three wards just before its commit. abortCopies ends those
-// writes, which would otherwise outlive their client, and lets later ones pass.
+// stallCopies blocks each write to the configuration logs of the last three wards just before its commit. abortCopies
+// ends those writes, which would otherwise outlive their client, and lets later ones pass.
 const (
 	stallCopies = `
 		create function public.stall() returns trigger language plpgsql as 'begin perform pg_sleep(600); return new; end';

@@ -26,8 +26,8 @@ var update = flag.Bool("update", false, "rewrite the expected output in testdata
 // The scripts document the command line as users type it. Each line starts a new process, as a shell would.
 func TestCommandLineScriptsPrintExpectedOutput(t *testing.T) { runScripts(t, "") }
 
-// coreScripts are the scripts that have lines of their own for PostgreSQL, a whole case, and an erasure. In the everyday run
-// no others run.
+// coreScripts lists the only scripts that the everyday test run plays on PostgreSQL: those with lines specific to
+// PostgreSQL, one that covers a whole case, and one that covers an erasure.
 var coreScripts = strings.Fields("assignment audit audit-export backup case catalogue erase postgres")
 
 // The same scripts give the same output on PostgreSQL. Each has its own database at MOTCUA_DB. All of
@@ -175,7 +175,7 @@ func alter(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(os.WriteFile(name, bytes.ReplaceAll(b, []byte(args[1]), []byte(args[2])), 0o600))
 }
 
-// keepBase is the script command "base NAME". It sets the variable NAME to the base in the last command's JSON.
+// keepETag is the script command "etag NAME". It sets the variable NAME to the ETag in the last command's JSON.
 func keepETag(ts *testscript.TestScript, neg bool, args []string) {
 	var doc struct{ ETag string }
 	ts.Check(json.Unmarshal([]byte(ts.ReadFile("stdout")), &doc))

@@ -19,7 +19,6 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// The auditor's downloads are complete and name no citizen.
 func TestAuditorDownloadsAreCompleteAndNameNoCitizen(t *testing.T) {
 	st := memory.New(memory.Config{Virtual: true})
 	eng, err := openEngine(t.Context(), engine.Config{Store: st})

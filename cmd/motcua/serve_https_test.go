@@ -71,7 +71,7 @@ func TestServeRequiresTLSForRemoteClients(t *testing.T) {
 	}
 }
 
-// Pebble, the test authority of Let's Encrypt, calls the server back to see that it has the name.
+// Pebble, the test authority of Let's Encrypt, calls the server back to verify that it controls the host name.
 func TestServeObtainsCertificateThroughACME(t *testing.T) {
 	for _, tool := range []string{"pebble", "pebble-challtestsrv"} {
 		testenv.Program(t, tool)
@@ -110,8 +110,8 @@ func TestServeObtainsCertificateThroughACME(t *testing.T) {
 	}
 }
 
-// startPebble starts an authority that finds every name at https. It returns the root of the authority's own HTTPS,
-// which it also writes to pebble.pem.
+// startPebble starts a certificate authority that looks for every host name at the address in the parameter https. It
+// returns the root certificate of the authority's own HTTPS endpoint, and also writes it to pebble.pem.
 func startPebble(t *testing.T, folder, https, directory, management, dns, dnsManagement string) *x509.CertPool {
 	lender := httptest.NewTLSServer(nil) // its certificate is valid for 127.0.0.1
 	lender.Close()

@@ -143,7 +143,8 @@ func (p testProvince) refuseList(file, procedures, want string) {
 	}
 }
 
-// A file is refused for the missing part, but one whose date has come yields to the withdrawal.
+// A file that adopts "whole" without its child procedure "part" is refused. If "part" is withdrawn after such a file
+// was scheduled, the file takes effect without "whole".
 func TestDistrictFileCannotAdoptVersionWithoutItsChildProcedure(t *testing.T) {
 	p := virtualProvince(t)
 	p.publish(decided("part", 1, "1/QĐ", "by: desk,", "by: parent,"))
@@ -183,7 +184,7 @@ func TestAdoptKeepsOpenCasesAndSurvivesLaterFileLoads(t *testing.T) {
 	p.CheckAudit()
 }
 
-// Whichever write fails, repeating the call finishes the remaining standards.
+// Whichever write fails, repeating the call adopts the version in the remaining wards.
 func TestInterruptedAdoptIsCompletedByRetry(t *testing.T) {
 	for call := 1; call <= 3; call++ {
 		faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
@@ -203,7 +204,7 @@ func TestInterruptedAdoptIsCompletedByRetry(t *testing.T) {
 	}
 }
 
-// decided returns a version of a procedure like the letter, which a decision has issued.
+// decided returns a version of a procedure like the letter, which names the legal decision that issued it.
 func decided(name string, version int, decision string, more ...string) source.File {
 	text := edited(string(letterFile(version, "boss").Text), append(more, "letter", name, "Thư | Letter", name, "[Luật]", "[Luật], decision: "+decision)...)
 	return source.File{Name: name + ".yaml", Text: []byte(text)}
@@ -387,7 +388,8 @@ func TestAdoptRespectsEffectiveDateOfVersion(t *testing.T) {
 	}
 	wantText(t, render.Text(p.adopt(admin.Adoption{Districts: []string{"a"}}), i18n.EN), "in force from 09/03/2026")
 
-	// No file holds the version up, not even after one that drops the procedure. A vacant desk does not, either.
+	// A district file cannot block the adopted version by omitting a role that it needs, not even after another file
+	// has dropped the procedure. A role without an officer does not block it either.
 	refuse := func(file string, o admin.LoadOptions) {
 		t.Helper()
 		_, err := p.TryLoad(file, o)
@@ -584,7 +586,8 @@ func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
 	}
 }
 
-// The cases of all districts in a merged ward can follow it, whatever each had adopted before.
+// After a merger, the cases of all former wards can migrate to the merged ward's version, whatever each ward had
+// adopted before.
 func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	p := virtualProvince(t)
 	named := func(ward string) string {
@@ -674,7 +677,7 @@ func TestCountsDoNotRevealConfidentialCasesToAdministrator(t *testing.T) {
 	}
 }
 
-// stormCalendar returns a second edition of the calendar, which closes the day 3 after Monday.
+// stormCalendar returns a second edition of the calendar, which closes the third day after Monday.
 func stormCalendar(t testing.TB) *calendar.Calendar {
 	base, _ := procedures.Calendar("weekdays")
 	data := base.Data()
@@ -684,7 +687,8 @@ func stormCalendar(t testing.TB) *calendar.Calendar {
 	return next
 }
 
-// A file for a date is as much bound by the revision as any other, and raises it.
+// A scheduled file with an older revision is refused like any other file. Once it takes effect, a scheduled file raises
+// the district's revision.
 func TestScheduledFileChecksAndIncrementsRevision(t *testing.T) {
 	p := virtualProvince(t)
 	p.Load(commune("a") + "revision: 2\n")
@@ -751,7 +755,7 @@ func TestMultiWardMigrationNeedsAuthorAuthorisedInAllWards(t *testing.T) {
 	}
 }
 
-// In a short file the timer starts at the first step, whichever that is.
+// In the short form of a procedure, the timer starts at the first step, whichever that is.
 func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
 	const (
 		scan = "  scan: {owner: one_stop, within: 1 working day, duty: Số hóa | Scan}\n"

@@ -139,7 +139,7 @@ func TestBackgroundWorkThatHangsIsReported(t *testing.T) {
 			<-gate
 			return false, nil
 		}})
-		// Another node holds the ward, and does nothing.
+		// Another node holds the ward's lease, and does nothing.
 		Must(t, ErrOf(s.Lease(t.Context(), "ward", uuid.New(), 40*time.Minute)))
 		city.OpenNow()
 		defer StartRun(t, city.Engine)()
@@ -171,8 +171,8 @@ func TestBackgroundWorkThatHangsIsReported(t *testing.T) {
 	})
 }
 
-// unreadableDeliveries fails the reading of parked cases as if one district were down, and that of dead letters as
-// damage.
+// unreadableDeliveries is a store that can fail two reads. Reading the parked cases fails as if one district were down,
+// and reading the dead letters fails as if the data were damaged.
 type unreadableDeliveries struct {
 	store.Store
 	isBroken atomic.Bool

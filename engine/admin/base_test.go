@@ -40,7 +40,7 @@ func wardWithHistory(t *testing.T) *City {
 	return c
 }
 
-// content returns the ward's file without its base.
+// content returns the ward's file without its merge base.
 func content(c *City) string {
 	return editedFile(c, func(f *organisation.File) {
 		f.Base = ""
@@ -216,7 +216,8 @@ func TestLoadWarnsLaterAuthorOfScheduledFile(t *testing.T) {
 	}
 }
 
-// Both authors set the desk's telephone number. The second one's stays, and the first one's other changes are made.
+// Both authors set the desk's telephone number. The second author's number stays, and the first author's other changes
+// are made.
 func TestScheduledFileOverwritesOnlyChangesItsAuthorWasWarnedOf(t *testing.T) {
 	for name, x := range map[string]struct {
 		second  calendar.Date

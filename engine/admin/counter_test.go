@@ -41,7 +41,8 @@ func TestCounterHoursSurviveAnotherEditionOfTheCalendar(t *testing.T) {
 	c.CheckAudit()
 }
 
-// A calendar does not keep the way in which a file wrote its hours. That must not look like a later change of the hours.
+// A calendar does not store how a file grouped its hours into lines. That difference must not be mistaken for a later
+// change of the hours.
 func TestAScheduledFileChangesCounterHours(t *testing.T) {
 	c := VirtualCity(t)
 	c.Load(editedFile(c, openUntil(12)))

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// The host keeps the offices to which the guest delegates. Ich administers only the host, and
-// Linh both. The guest also names a unit that the host does not have.
+// The district "host" has the units to which the district "guest" delegates roles. Ich administers only the host, and
+// Linh administers both. The guest also names a unit that the host does not have.
 const host = `language: 1
 district: host
 calendar: vietnam
@@ -34,7 +34,7 @@ roles: {auditor: ["host:inspectors", "host:unborn"], administrator: ["host:contr
 procedures: {}
 `
 
-// The annex has someone who claims to be Khue.
+// The district "annex" has an officer with the same login as Khue.
 const annex = `language: 1
 district: annex
 calendar: vietnam
@@ -109,7 +109,8 @@ func TestDelegateDistrictMayMakeChangesThatAddNoDelegate(t *testing.T) {
 	}
 }
 
-// The file changes no delegate when Ich plans it, but would make Oanh one on its date.
+// When the file is scheduled, it changes no delegate. By its date the guest has named the new unit, so the file would
+// make Oanh an auditor of the guest. Linh may do that, and Ich may not.
 func TestScheduledFileIsAuthorisedAgainOnItsDate(t *testing.T) {
 	for by, isAllowed := range map[string]bool{"ich": false, "linh": true} {
 		c := newDelegation(t)
@@ -155,7 +156,7 @@ func TestScheduledFileLapsesWhenItsAuthorLosesPermission(t *testing.T) {
 		t.Errorf("planned %v, warnings %v", l.Planned, l.Warnings)
 	}
 
-	// Linh loses her right in the guest by a file of the host, so it shows only on the date.
+	// A file of the host takes away Linh's right in the guest, so the loss is noticed only on the scheduled date.
 	files = []source.File{DistrictFile(Replaced(guest, "{ich:", "{duc: [administrator], ich:"))}
 	_, err = admin.For(c.AsOfficer("host", "linh")).LoadDistricts(t.Context(), files, admin.LoadOptions{On: April})
 	Must(t, err)

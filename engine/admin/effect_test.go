@@ -249,7 +249,7 @@ func TestPreviewOnlyNamesDistrictThatCallerDoesNotAdminister(t *testing.T) {
 	p, _ := newStandard(t)
 	p.Load(edited(Ward, "police:hq", "a:desk"))
 
-	// The merger redirects the other district's binding.
+	// The merger changes the district "ward" too, because that has bound a role to a unit of a.
 	p.Client = p.AsOfficer("province", "van").InDistrict("")
 	effect := p.loadAll(admin.LoadOptions{DryRun: true}, followingWard("m")+"continues: [a]\n")
 	wantOutline(t, effect, "m changed 0, ward changed ?")

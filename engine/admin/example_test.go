@@ -38,7 +38,8 @@ func Example() {
 	// denied: true
 }
 
-// To change a district, edit its current file. The file names its base, which protects other people's changes.
+// To change a district, export its current file, edit it and load it. The exported file names its base, which is the
+// state that it was exported from. The engine uses the base to avoid overwriting other people's changes.
 func ExampleClient_LoadDistricts() {
 	ctx := context.Background()
 	eng := openEngine(ctx)
@@ -61,7 +62,7 @@ func ExampleClient_LoadDistricts() {
 	// conflict: true
 }
 
-// A case in a trial follows the draft, which is not published.
+// A trial runs cases under a draft of a procedure, without publishing the draft.
 func ExampleClient_Trial() {
 	ctx := context.Background()
 	eng := openEngine(ctx)

@@ -15,7 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// The delta is a province, and the reed its member. The isle is independent. Each has an administrator called Son.
+// The district "delta" is a province, and "reed" is its member. The district "isle" is independent. Each has an
+// administrator called Son.
 const (
 	delta = `language: 1
 district: delta
@@ -235,7 +236,7 @@ func TestJoiningProvinceMovesNoDueDateAndLeavesNoVacancy(t *testing.T) {
 	wantDue(17)
 	Must(t, c.AsOfficer("delta", "son").InDistrict("isle").Can(t.Context(), auth.OpDistrictLoad, ""))
 
-	// After leaving, it runs its copy, and the province's days off no longer reach it.
+	// After leaving, the isle runs its own copy of the standard, and the province's new days off do not apply to it.
 	c.Load(Replaced(exportOf(c, "isle"), "province: delta\n", ""))
 	c.Load(delta + `closures: [{date: "2026-03-10", title: Festival}]`)
 	openDeed(c, "isle", "binh")(17)

@@ -14,8 +14,8 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
-// A file planned for Thursday is recorded within the first minute of that date,
-// whichever engine runs, and no record has an earlier instant.
+// A file that is scheduled for Thursday is recorded within the first minute of that date, whichever engine runs. None
+// of its records has an earlier time.
 func TestRunAppliesScheduledFileInFirstMinuteOfItsDate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
@@ -58,8 +58,7 @@ func TestRunAppliesScheduledFileInFirstMinuteOfItsDate(t *testing.T) {
 	})
 }
 
-// A planned file that can no longer be recorded stops no command, and is reported until
-// a better file is loaded.
+// A scheduled file that can no longer be recorded blocks no command. It is reported until a better file is loaded.
 func TestFailedScheduledFileIsReportedAndBlocksNoCommand(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")

@@ -19,8 +19,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// A draft is tried with the district's officers, and players for the missing roles. The
-// district's store does not change.
+// A trial of a draft uses the district's officers, and invents officers for the missing roles. The district's store
+// does not change.
 func TestTrialLeavesDistrictDataUnchanged(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")

@@ -40,7 +40,7 @@ func scheduleItem(c *City, file string) store.Item {
 	return items[0]
 }
 
-// alterPlan changes a stored plan behind the engine's back.
+// alterPlan changes a scheduled file directly in the store, bypassing the engine.
 func alterPlan(c *City, item store.Item, change func(*districts.Plan)) {
 	c.T.Helper()
 	var p districts.Plan

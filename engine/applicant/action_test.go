@@ -181,7 +181,7 @@ func TestRequestToAnotherOfficeIsHiddenFromApplicant(t *testing.T) {
 		seen := v.seen()
 		v.want("the case", []any{seen.Status, len(seen.Asks), v.papers()}, "[in_progress 0 receipt]")
 
-		// An office that does not answer is not even missed.
+		// The applicant's view is complete even while the other office's district is down.
 		v.store.Inject(down("county"))
 		v.want("incomplete", v.seen().Incomplete, false)
 		list, err := v.client.Cases(t.Context())
@@ -296,7 +296,7 @@ func TestConfidentialChildIsHiddenFromApplicant(t *testing.T) {
 		v.want("the case", []any{seen.Status, len(seen.Asks), seen.Incomplete}, "[in_progress 0 false]")
 		v.want("the papers", v.papers(), "receipt")
 
-		// The child has a receipt of its own, whose action the parent does not take.
+		// The child has a receipt of its own. Its action cannot be taken through the parent.
 		child := v.holder(v.child("west"))
 		own, err := child.client.Case(t.Context(), child.number)
 		v.ok(err)

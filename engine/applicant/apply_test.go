@@ -144,7 +144,7 @@ func TestApplyIsIdempotent(t *testing.T) {
 				[]any{again.Number, again.Key, again.Status}, []any{first.number, test.key, applicant.InProgress})
 			w.wantError("other content", errOf(ann.Apply(t.Context(), by(ann))), errs.ErrConflict)
 
-			// A key is the district's, whereas an id is each applicant's own.
+			// A key is unique in the whole district, whereas an ID is unique only for one applicant.
 			otherPortal := &view.Service{Name: "other", ForApplicants: true}
 			otherAnn := applicant.WithLogin(w.city.Engine, otherPortal, "ann")
 			for _, stranger := range []*applicant.Client{w.login("bob"), otherAnn} {

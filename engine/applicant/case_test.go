@@ -187,7 +187,7 @@ func TestListSendsNoMoreStatementsForMoreCases(t *testing.T) {
 	}
 }
 
-// Every response in these tests is searched for the marker. This shows that the search finds it wherever it gets out.
+// The other tests search every response for the marker. This test shows that the search does find a leaked marker.
 func TestLeakCheckFindsPlantedLeaks(t *testing.T) {
 	w := newWorld(t)
 	v := w.file(w.application(w.login("ann"), "town"), false)

@@ -67,7 +67,7 @@ func TestStrangersCannotFindApplicantsCase(t *testing.T) {
 		w.want(name+" lists it", strings.Contains(strings.Join(w.numbers(stranger), " "), v.number), false)
 	}
 
-	// A case of their own is no way in either.
+	// Nor can strangers reach her case through a case of their own.
 	bob := w.login("bob")
 	w.wantError("her action", errOf(bob.Do(ctx, bobs.Number, agree, nil)), errs.ErrNotFound)
 	w.wantError("her slip", errOf(bob.Slip(ctx, bobs.Number, slip)), errs.ErrNotFound)
@@ -211,7 +211,7 @@ func TestCaseListIsNotTruncated(t *testing.T) {
 	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.office("withdraw", nil)
 
-	// The store finds these first, and by the same handle.
+	// The store lists these cases first, and they have the same applicant ID.
 	opening := engine.Opening{Procedure: "copy", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
 	opening.Follows = v.number // which spares each the search for a predecessor
 	for range 1000 {

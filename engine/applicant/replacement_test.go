@@ -14,7 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// withoutFollowers is a store as an opening sees it while a rival has not committed yet.
+// withoutFollowers is a store that reports no later cases for any case. An opening sees this while a concurrent
+// replacement has not committed yet.
 type withoutFollowers struct{ store.Store }
 
 func (withoutFollowers) Followers(context.Context, string, uuid.UUID) ([]uuid.UUID, error) {

@@ -23,7 +23,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// marker is in every text that an applicant must never get.
+// marker is put into every internal text that an applicant must never see. The tests search responses for it.
 const marker = "SECRET"
 
 // monday is when every test begins. London has no summer time yet, so its clocks show UTC.
@@ -161,7 +161,7 @@ func (w *world) scan(by *applicant.Client) string {
 	return uploaded.ID
 }
 
-// pdf uploads a file of the office. Its name is internal, whatever its content.
+// pdf uploads a file as the office. The file's name always contains the marker.
 func (w *world) pdf(content string) string {
 	w.Helper()
 	uploaded, err := w.city.Operator().Upload(w.Context(), strings.NewReader("%PDF-1.7 "+content))
@@ -176,7 +176,8 @@ func (w *world) application(by *applicant.Client, district string) applicant.App
 	return applicant.Application{District: district, Procedure: "licence", Input: answers}
 }
 
-// act makes a move as an officer, a minute after the last one. It then lets the engine deliver between cases.
+// act sends a command as an officer, a minute after the last one. It then lets the engine deliver the messages between
+// cases.
 func (w *world) act(officer, ref, event string, answers input) {
 	w.Helper()
 	w.wait(time.Minute)
@@ -185,7 +186,7 @@ func (w *world) act(officer, ref, event string, answers input) {
 	w.wait(time.Second)
 }
 
-// visitor is an applicant who looks at one case. All that their methods get is searched for the marker.
+// visitor is an applicant who looks at one case. Its methods search every response for the marker.
 type visitor struct {
 	*world
 	client    *applicant.Client
@@ -207,7 +208,8 @@ func forBothAfter(t *testing.T, change func(*world), test func(v *visitor)) {
 	}
 }
 
-// file makes an application of Ann's, and returns her with her login or with the receipt.
+// file submits an application as Ann. It returns her as a visitor who uses the receipt if isReceipt is set, and
+// otherwise her login.
 func (w *world) file(application applicant.Application, isReceipt bool) *visitor {
 	w.Helper()
 	filed, err := w.login("ann").Apply(w.Context(), application)
@@ -218,7 +220,7 @@ func (w *world) file(application applicant.Application, isReceipt bool) *visitor
 	return &visitor{world: w, client: w.login("ann"), number: filed.Number}
 }
 
-// holder returns whoever holds the receipt of a case.
+// holder returns a visitor who has the receipt of a case.
 func (w *world) holder(ref string) *visitor {
 	w.Helper()
 	receipt, err := w.city.Operator().ReceiptCode(w.Context(), ref)
@@ -228,7 +230,7 @@ func (w *world) holder(ref string) *visitor {
 	return &visitor{world: w, client: client, number: receipt.Number, isReceipt: true}
 }
 
-// office makes a move in the visitor's case, as the town's clerk.
+// office sends a command to the visitor's case, as the town's clerk.
 func (v *visitor) office(event string, answers input) {
 	v.Helper()
 	v.act("alice", v.number, event, answers)

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A store is audited, and one of its cases is proved to somebody who has no access to the store.
+// This example audits a store. It then makes a proof of one case, which can be verified without access to the store.
 func Example() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{Virtual: true})

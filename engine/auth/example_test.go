@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 )
 
-// The table says how far each kind of post may go. Here, it says whose pending work somebody may see.
+// The table Rights says what each kind of post may do. This example prints whose pending work each post may see.
 func Example() {
 	for _, right := range auth.Rights {
 		if right.Operation == auth.OpWorkList {

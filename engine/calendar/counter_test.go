@@ -43,7 +43,7 @@ func withOverrides(t *testing.T, base *calendar.Calendar, o calendar.Overrides) 
 	return c
 }
 
-// However a district writes its Saturday, no limit counts it.
+// However a district file writes its Saturday hours, they count towards no time limit.
 func TestCounterHoursDoNotCountTowardsLimits(t *testing.T) {
 	for name, items := range map[string][]string{
 		"a line of its own": {"mon-fri 08:00-12:00 13:00-17:00", "sat 08:00-12:00"},

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// at reads local time at UTC+7; "" is none.
+// at parses a local time at UTC+7. It returns the zero time for "".
 func at(s string) time.Time {
 	if s == "" {
 		return time.Time{}
@@ -50,9 +50,9 @@ func outside(err error) bool {
 	return errors.As(err, &e)
 }
 
-// row is one counted example. Due is in local time, "-" while a pause holds it off, and
-// "outside" or "refused" for an error. Pauses are "FROM..TO", separated by spaces. A
-// limit prefixed with "restart" restarts after a pause.
+// row is an example whose due date was worked out by hand. The field due is a local time, "-" if an open pause leaves
+// no due date, or "outside" or "refused" for an error. Pauses are written "FROM..TO" and separated by spaces. A limit
+// that begins with "restart" starts again after a pause.
 type row struct{ why, limit, start, pauses, due string }
 
 func (r row) question(t testing.TB) calendar.Question {

@@ -94,7 +94,6 @@ func TestWorkingMinutesMatchJuristsAnswers(t *testing.T) {
 	}
 }
 
-// Dates from cases reported in the press.
 func TestDueDatesMatchCasesReportedInPress(t *testing.T) {
 	check(t, shipped(t, "vietnam"), []row{
 		{"shelved", "15 working days", "2026-05-04T09:00", "", "2026-05-25T17:00"},

@@ -121,7 +121,7 @@ func TestDurationsAreExactToMicrosecond(t *testing.T) {
 			if err != nil || clip(running, q.Start, share) != part || clip(running, q.Start, share.Add(-time.Microsecond)) != part-time.Microsecond {
 				t.Fatalf("%d%% of %v from %v, pauses %v: %v %v", percent, q.Limit, q.Start, q.Pauses, share, err)
 			}
-			// BeforeDue is the latest instant that leaves that much open time until the due.
+			// BeforeDue is the latest instant that leaves that much open time until the due date.
 			before, err := c.BeforeDue(q.Limit, got.Due)
 			if err == nil && (clip(open, before, got.Due) != need || clip(open, before.Add(time.Microsecond), got.Due) != need-time.Microsecond) {
 				t.Fatalf("%v before %v: %v", q.Limit, got.Due, before)
@@ -130,7 +130,7 @@ func TestDurationsAreExactToMicrosecond(t *testing.T) {
 	})
 }
 
-// OpenDays counts the open dates after from's, up to to's.
+// OpenDays counts the open dates after the date of its first argument, up to and including the date of its second.
 func TestOpenDaysEqualsOracle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
@@ -149,7 +149,7 @@ func TestOpenDaysEqualsOracle(t *testing.T) {
 	})
 }
 
-// Working time splits: the parts add up to the whole.
+// The working time of two adjacent periods adds up to that of the whole.
 func TestBetweenAddsUp(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)

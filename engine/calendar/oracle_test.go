@@ -8,16 +8,15 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// oracle counts as a clerk would with a wall calendar and a pencil: day by day
-// and minute by minute, straight from the rules. It shares nothing with the
-// package but the data.
+// oracle is a naive reference implementation of the calendar. It counts day by day and minute by minute, straight from
+// the rules, and shares only the data with the package.
 type oracle struct {
 	data  calendar.Data
-	wrong string       // names a rule to break, for the test of the tests
+	wrong string       // names a rule to break, to show that the tests would notice
 	read  map[int]bool // years in which a date was looked up
 
 	closed map[string][]calendar.Session // the closures, by date
-	worked map[string]time.Time          // of days worked by swap, a date like it
+	worked map[string]time.Time          // for each make-up working day, a date with the same hours
 }
 
 func newOracle(d calendar.Data) *oracle {
@@ -34,7 +33,7 @@ func newOracle(d calendar.Data) *oracle {
 
 var errOutside = errors.New("outside")
 
-// local shows an instant on the wall clock, as if that were UTC.
+// local returns the wall-clock time of an instant, labelled as UTC.
 func (o *oracle) local(t time.Time) time.Time {
 	return t.UTC().Add(time.Duration(o.data.Offset) * time.Minute)
 }
@@ -47,7 +46,7 @@ func dateOnly(local time.Time) time.Time {
 	return time.Date(local.Year(), local.Month(), local.Day(), 0, 0, 0, 0, time.UTC)
 }
 
-// sessions looks a date up: its sessions as pairs of local instants.
+// sessions returns the office hours of a date, as pairs of local start and end times.
 func (o *oracle) sessions(d time.Time) ([][2]time.Time, error) {
 	key := d.Format(time.DateOnly)
 	if key < o.data.From.String() || key > o.data.To.String() {
@@ -104,7 +103,7 @@ func inSeason(season string, d time.Time) bool {
 	return md >= from || md <= to
 }
 
-// close gives the end of the last session; false on a closed day.
+// close returns the end of a date's last session. It returns false for a closed day.
 func (o *oracle) close(d time.Time) (time.Time, bool, error) {
 	s, err := o.sessions(d)
 	if err != nil || len(s) == 0 {
@@ -137,7 +136,7 @@ func (o *oracle) forever(at time.Time, pauses []calendar.Pause) bool {
 	return false
 }
 
-// due answers in UTC, or returns zero if an open pause holds the due off.
+// due returns the due time in UTC, or zero if an open pause leaves no due time.
 func (o *oracle) due(l calendar.Limit, start time.Time, pauses []calendar.Pause) (time.Time, error) {
 	at, err := time.Time{}, error(nil)
 	switch l.Unit {
@@ -154,7 +153,7 @@ func (o *oracle) due(l calendar.Limit, start time.Time, pauses []calendar.Pause)
 	return o.utc(at), nil
 }
 
-// uncounted gives the date from which the count goes on.
+// uncounted returns the last date that does not count towards a limit. Counting begins on the next date.
 func (o *oracle) uncounted(l calendar.Limit, start time.Time) (time.Time, error) {
 	d := dateOnly(start)
 	if o.wrong == "start's date counted" {
@@ -228,7 +227,8 @@ func (o *oracle) dates(l calendar.Limit, start time.Time, pauses []calendar.Paus
 	}
 }
 
-// months adds months, then the pause's dates in days, until there are no more.
+// months adds n months to a date, and then one day for each paused date, including the paused dates among the added
+// days. It returns false if an open pause leaves no end.
 func (o *oracle) months(from time.Time, n int, pauses []calendar.Pause) (time.Time, bool) {
 	first := time.Date(from.Year(), from.Month()+time.Month(n), 1, 0, 0, 0, 0, time.UTC)
 	end := first.AddDate(0, 1, -1)
@@ -251,7 +251,7 @@ func (o *oracle) months(from time.Time, n int, pauses []calendar.Pause) (time.Ti
 	}
 }
 
-// offClosed moves an end off a closed date and gives its 24:00.
+// offClosed returns 24:00 of the date d. If d is closed, it uses the next open date that is not paused instead.
 func (o *oracle) offClosed(d time.Time, pauses []calendar.Pause) (time.Time, error) {
 	_, isOpen, err := o.close(d)
 	if err != nil || isOpen || o.wrong == "closed end stays" {
@@ -319,7 +319,7 @@ func (o *oracle) minutes(n int64, start time.Time, pauses []calendar.Pause) time
 	}
 }
 
-// answer counts a question with its runs.
+// answer returns the due time for a question, whose limit may restart after each pause.
 func (o *oracle) answer(q calendar.Question) (time.Time, error) {
 	if !q.Restart {
 		return o.due(q.Limit, q.Start, q.Pauses)

@@ -59,8 +59,8 @@ func TestDueDateEqualsOracle(t *testing.T) {
 	})
 }
 
-// The comparison must notice a broken rule: with each of these rules broken in the
-// oracle, some question tells it from the calendar.
+// This tests the comparison itself. For each rule that is broken in the oracle, some question must get a different
+// answer from the calendar.
 func TestOracleNoticesBrokenRules(t *testing.T) {
 	broken := []string{
 		"pause includes its end",
@@ -100,7 +100,7 @@ type worldOf struct {
 	question calendar.Question
 }
 
-// A case may start paused, which a question may not.
+// The timer of a case may start paused, although a [calendar.Question] may not.
 func TestDueAcceptsTimerThatStartsPaused(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
@@ -128,7 +128,8 @@ func TestDueAcceptsTimerThatStartsPaused(t *testing.T) {
 	})
 }
 
-// A count that is paused before its first day reads no date, so it may lie on either side of the calendar.
+// A timer that is paused before its first day looks up no date, so it may start before or after the dates that the
+// calendar covers.
 func TestAPausedCountNeedsNoCalendar(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
@@ -143,7 +144,6 @@ func TestAPausedCountNeedsNoCalendar(t *testing.T) {
 	})
 }
 
-// Overlapping, touching, empty pauses in any order are the time they cover.
 func TestOverlappingPausesCountAsTheirUnion(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)

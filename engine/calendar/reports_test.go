@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Faults that users of other systems reported, with the right value. March
-// 2026, calendar weekdays.
+// These are bugs that users of other systems reported, each with the correct due date. The dates are in March 2026, in
+// the calendar "weekdays".
 func TestBugsReportedInOtherSystemsDoNotOccur(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{"a day taken as 24 open hours", "1 working day", "2026-03-02T09:00", "", "2026-03-03T17:00"},

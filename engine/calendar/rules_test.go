@@ -2,8 +2,8 @@ package calendar_test
 
 import "testing"
 
-// Rule 2, sentence by sentence. March 2026: 2 March is a Monday; the calendar
-// weekdays knows no holidays.
+// Each row checks one rule for counting a time limit. 2 March 2026 is a Monday, and the calendar "weekdays" has no
+// holidays.
 func TestDueFollowsCountingRules(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{"the start's date is never counted", "1 working day", "2026-03-02T00:00", "", "2026-03-03T17:00"},
@@ -51,7 +51,6 @@ func TestDueFollowsCountingRules(t *testing.T) {
 	})
 }
 
-// Rule 4, sentence by sentence.
 func TestDueFollowsPauseRules(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{
@@ -117,7 +116,6 @@ func TestDueFollowsPauseRules(t *testing.T) {
 	})
 }
 
-// Rule 4, restart.
 func TestRestartLimitCountsFromZeroAfterPause(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{"no pause", "restart 2 working days", "2026-03-02T09:00", "", "2026-03-04T17:00"},

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// AtCount of n is where a limit of n would be due, without moving off a closed date.
+// AtCount for n days is the time at which a limit of n days would be due, except that it may fall on a closed date.
 func TestAtCountAndAtPercentGiveWarningTimesForDayLimits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
@@ -69,7 +69,6 @@ func TestAtPercentRejectsUnsupportedLimitOrPercentage(t *testing.T) {
 	}
 }
 
-// Warnings at stated times: rule 3 and LANGUAGE 2.1, 2.5.
 func TestWarningTimesMatchDocumentedExamples(t *testing.T) {
 	c := shipped(t, "weekdays")
 	start := at("2026-03-02T10:00") // Monday

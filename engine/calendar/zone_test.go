@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// zoned returns a calendar of weekdays from nine to five, as read back from a register.
+// zoned returns a calendar of weekdays from nine to five, as read back from a configuration log.
 func zoned(t *testing.T, zone string, rollForward bool) *calendar.Calendar {
 	t.Helper()
 	c, err := source.Calendar("office.yaml", fmt.Appendf(nil, `{language: 1, calendar: office, edition: "1", title: Office, zone: %s,
@@ -28,8 +28,8 @@ func zoned(t *testing.T, zone string, rollForward bool) *calendar.Calendar {
 
 const quarter = 15 * time.Minute
 
-// watchClock finds a due of a zoned calendar by looking at a clock of Go's zone database every
-// quarter of an hour. It never turns a local time into an instant.
+// watchClock computes a due time independently of the calendar, by reading the local time from Go's zone database every
+// quarter of an hour. It never converts a local time into an instant.
 func watchClock(zone *time.Location, rollForward bool, q calendar.Question) time.Time {
 	first, left := dateOnly(q.Start.In(zone)), q.Limit.N
 	if q.Limit.Unit == calendar.Month { // to the same day of the next month, or its last
@@ -87,7 +87,8 @@ func questionsAtChanges(zone *time.Location) (all []calendar.Question) {
 	return all
 }
 
-// firstDisagreement compares dues, local dates and the sums of proofs with the zone database.
+// firstDisagreement compares due times, local dates and the sums of proofs with the zone database, and describes the
+// first difference.
 func firstDisagreement(c *calendar.Calendar, zone *time.Location, rollForward bool, questions []calendar.Question) string {
 	for _, q := range questions {
 		want := watchClock(zone, rollForward, q)

@@ -92,8 +92,9 @@ func normalised(tb testing.TB, entries []journal.Entry) (out []string) {
 	return out
 }
 
-// differsByClosedDays reports whether the case has returned to a step of which the closed days leave more in one
-// district: its limit is in calendar days, or another amount of working time has passed since the first visit.
+// differsByClosedDays reports whether the case has returned to a step whose remaining time may differ between the two
+// districts because of their closed days. This is so if the limit is in calendar days, or if different amounts of
+// working time have passed since the first visit.
 func (h *history) differsByClosedDays(other *world, now, there time.Time) bool {
 	here, away := h.c.StepTimer.Balance, other.c.StepTimer.Balance
 	if here.IsZero() || away.IsZero() {
@@ -102,8 +103,8 @@ func (h *history) differsByClosedDays(other *world, now, there time.Time) bool {
 	return here.Whole.Unit == calendar.Day || h.cal.Between(here.Since, now) != other.cal.Between(away.Since, there)
 }
 
-// promisesTooEarly reports whether a command promises a day that is not after the due date, which depends on the
-// closed days.
+// promisesTooEarly reports whether a command promises a day that is not after the due date. The answer depends on the
+// district's closed days.
 func (w *world) promisesTooEarly(cmd *Command, now time.Time) bool {
 	due := (&env{c: w.c, cal: w.cal}).dueBeforePromise(now)
 	if cmd == nil || due.IsZero() {
@@ -181,7 +182,6 @@ func TestEveryDistrictRunsAProcedureAlike(t *testing.T) {
 	}
 }
 
-// The comparison notices a procedure that was changed in one district only.
 func TestDistrictComparisonDetectsAlteredProcedure(t *testing.T) {
 	text, err := os.ReadFile(catalogue + "/certified-copy.yaml")
 	if err != nil {

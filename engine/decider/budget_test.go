@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// lean is the smallest procedure with the paths that have a budget.
+// lean is the smallest procedure that reaches all code paths with an allocation budget.
 const lean = `
 language: 1
 procedure: lean

@@ -60,7 +60,8 @@ func TestEveryBuiltinEventHasTableRow(t *testing.T) {
 	}
 }
 
-// flawOf returns what is wrong with a row, or "". No move has a reserved name, or one with a dot.
+// flawOf returns what is wrong with a row of the table of built-in commands, or "". The event of an ordinary command
+// must be reserved or contain a dot, so that no transition can have the same name.
 func flawOf(b builtin) string {
 	switch {
 	case journal.IsCorrection(b.event) != (b.group == correcting), journal.ManagesRequest(b.event) != (b.group == requesting):
@@ -103,7 +104,7 @@ func TestOptionDoesNotAliasBuiltinTable(t *testing.T) {
 	}
 }
 
-// Such a move has no option and no row.
+// A transition that only the parent case may take has neither an option nor a row in the table of built-in commands.
 func TestFormForParentsTransitionIsRefused(t *testing.T) {
 	w := newWorld(t, "opinion")
 	w.c.Parent = journal.CaseRef{Case: "case-0", District: "d1"}

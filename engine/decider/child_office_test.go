@@ -119,7 +119,7 @@ func (w *world) hearEnd(tb testing.TB, when string, end *ChildEnd) {
 	}
 }
 
-// expectSameAgain decides the journal again from its entries alone, as an audit does.
+// expectSameAgain decides each command in the journal again, as an audit does, and expects the same entries.
 func (w *world) expectSameAgain(tb testing.TB) {
 	tb.Helper()
 	opening := w.journal[0].Opening
@@ -218,7 +218,7 @@ func TestLeavingAnOfficeRecallsItsRequest(t *testing.T) {
 	}
 	w.refused(t, "2026-03-02 09:31", "le "+journal.EventTakeBack, casefile.CodeFinal)
 
-	// An answer that crosses the recall moves nothing, although the case is at that office again.
+	// An answer that crosses the recall triggers no transition, although the case is at that office again.
 	office.do(t, "2026-03-02 09:32", "han give_back reason=no")
 	w.do(t, "2026-03-02 09:33", "dao send")
 	w.hearFrom(t, "2026-03-02 09:34", office)
@@ -246,7 +246,7 @@ func TestAnotherPlaceReplacesTheRequest(t *testing.T) {
 	w.expectSameAgain(t)
 }
 
-// The world decides into one buffer, as the engine and an audit do.
+// The world reuses one buffer for all decisions, as the engine and an audit do.
 func TestARefusedUnitDoesNotAffectTheNextDecision(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	w.refused(t, "2026-03-02 09:10", "le fetch unit.measure=north", casefile.CodeNameTheUnit)

@@ -72,7 +72,8 @@ func (w *world) newestRequest(t *testing.T) *world {
 	return nil
 }
 
-// manage sends "officer event name [date]" with a reason, and checks the code of its refusal, "" for none.
+// manage sends a command about a request, written "officer event name [date]", with a reason. The parameter want is the
+// code of the expected refusal, or "" for none.
 func (w *world) manage(t *testing.T, when, line string, want casefile.Code) {
 	t.Helper()
 	words := append(strings.Fields(line), "")
@@ -93,7 +94,8 @@ func (w *world) manage(t *testing.T, when, line string, want casefile.Code) {
 	}
 }
 
-// deliver gives a request the nth change, from 1, that its case has sent it.
+// deliver delivers to a request the nth change, such as a suspension, that its parent case has sent it. The first is
+// number 1.
 func (w *world) deliver(t *testing.T, when string, nth int, request *world) {
 	t.Helper()
 	var sent []*Command
@@ -112,7 +114,7 @@ func (w *world) deliver(t *testing.T, when string, nth int, request *world) {
 	}
 }
 
-// hear gives a case the ending of its request.
+// hear delivers the end of a request to its parent case.
 func (w *world) hear(t *testing.T, when string, request *world) {
 	t.Helper()
 	ending := request.journal[request.c.EndingSeq()-1]
@@ -306,7 +308,7 @@ func TestSuspensionDeliveredAfterItsResumptionIsIgnored(t *testing.T) {
 	w.deliver(t, "2026-03-06 08:00", 2, safety)
 	w.deliver(t, "2026-03-06 08:01", 1, safety)
 
-	// The office has lost the pause, so its silence does not count.
+	// The office's time limit was never paused, so its silence does not count as agreement.
 	safety.sweep(t, "2026-03-09 08:00")
 	w.hear(t, "2026-03-09 08:00", safety)
 	w.isIn(t, "consult", 2)
@@ -505,7 +507,7 @@ func TestStepsThatAreAskedOfAnotherDistrictTakeTheCaseThere(t *testing.T) {
 	}
 }
 
-// The steps were due at 14:00, with one hour for the last. Until the close of that day are three hours more.
+// The steps were due at 14:00, with one hour for the last. The extension to the close of that day adds three hours.
 func TestAnExtensionOfStepsGoesToTheCurrentStep(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	office := w.openLastRequest(t)
@@ -522,7 +524,7 @@ func TestAnExtensionOfStepsGoesToTheCurrentStep(t *testing.T) {
 	}
 }
 
-// hearChange gives a child a change that its parent has just made by the entry seq.
+// hearChange delivers to a child a change, such as a suspension, that its parent has just recorded in entry seq.
 func (w *world) hearChange(t *testing.T, when, event string, seq int64) {
 	t.Helper()
 	cmd := &Command{Event: event, Actor: journal.Parent, Sender: Sender{w.c.Parent.Case, seq}, SentAt: at(when)}
@@ -562,7 +564,7 @@ func TestAChildThatSuspendedItselfResumesNoSoonerThanItsParent(t *testing.T) {
 	}
 }
 
-// hearOfReopening tells a request that its parent has ended by the entry seq, and was reopened by the next.
+// hearOfReopening tells a request that its parent ended in entry seq, and was reopened in the next entry.
 func (w *world) hearOfReopening(t *testing.T, when string, seq int64) {
 	t.Helper()
 	for i, event := range []string{journal.EventParentEnded, journal.EventParentReopened} {
@@ -646,7 +648,8 @@ func TestResumptionDeliveredAfterReopeningStillCounts(t *testing.T) {
 	child.do(t, "2026-03-04 09:00", "duc resume")
 }
 
-// offersToAsk returns the names among which an officer is offered to choose a request, and whether they get the offer.
+// offersToAsk returns the names of the requests that an officer can choose in the form of "request.ask", and whether
+// that command is offered at all.
 func (w *world) offersToAsk(t *testing.T, when, officer string) (names []string, isOffered bool) {
 	t.Helper()
 	options, err := Forms(w.m, fixedCalendar{w.cal}, w.org, w.c, &Command{Actor: officer}, at(when))

@@ -106,8 +106,8 @@ func TestFirstObjectingChildTriggersTransition(t *testing.T) {
 	}
 }
 
-// joined is the outcome of a consultation: its children ended at given
-// instants, delivered at others, with sweeps between.
+// joined returns a parent case after both of its children have agreed. The parameters give the times at which the
+// children ended, at which their ends were delivered, and at which the parent was swept.
 func joined(tb testing.TB, ended, delivered [2]time.Time, sweeps []time.Time) *world {
 	w, fire, water := consulting(tb)
 	steps := []step{{at: at("2026-03-12 15:00")}}
@@ -128,8 +128,8 @@ func joined(tb testing.TB, ended, delivered [2]time.Time, sweeps []time.Time) *w
 	return w
 }
 
-// sameJoin reports where two cases differ in what the delivery of their children's ends
-// must not affect: state, dues, passed deadlines, and who had the case from when.
+// sameJoin returns an error if two cases differ in something that must not depend on when their children's ends were
+// delivered: the state, the due dates, the passed deadlines, and who had the case from when.
 func sameJoin(prompt, late *world) error {
 	if prompt.c.State != late.c.State {
 		return fmt.Errorf("prompt in %s, late in %s", prompt.c.State, late.c.State)
@@ -149,7 +149,7 @@ func sameJoin(prompt, late *world) error {
 	return nil
 }
 
-// arrivals describes each state that a case entered, with its holder and the time from which it counts.
+// arrivals describes each state that a case entered, with its assignee and the time from which it counts.
 func arrivals(journal []journal.Entry) (all []string) {
 	for i := range journal {
 		if e := &journal[i]; e.Kind.ChangesState() {
@@ -197,7 +197,7 @@ func TestNoDeliveryMovesADue(t *testing.T) {
 	})
 }
 
-// unlifted lists, in order, the deadlines that passed and were not lifted.
+// unlifted lists, in order, the deadlines that passed and were not retracted.
 func unlifted(journalEntries []journal.Entry) []string {
 	retracted := map[int64]bool{}
 	for _, e := range journalEntries {

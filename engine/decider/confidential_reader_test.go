@@ -60,7 +60,7 @@ func (w *world) staff(tb testing.TB, when string, units ...string) {
 	w.org = org
 }
 
-// follow takes the case through the register, and then decides a command unless line is "".
+// follow applies the changes in the configuration log to the case, and then decides a command unless line is "".
 func (w *world) follow(tb testing.TB, when, line string) {
 	tb.Helper()
 	var cmd *Command
@@ -148,7 +148,7 @@ func TestAUnitGetsItsReadersWhenTheCaseReachesIt(t *testing.T) {
 	w.do(t, "2026-03-02 11:03", "le back reason=so")
 	w.readersAre(t, "2026-03-02 11:03", "dao duc le")
 
-	// It goes back to no unit that has lost its readers.
+	// The case cannot return to a unit in which nobody may read it any more.
 	w.staff(t, "2026-03-02 12:00", theDesk+" ma:desk", "board<leaders ly:signer")
 	w.refused(t, "2026-03-02 13:00", "duc pass", casefile.CodeNameTheUnit)
 	w.do(t, "2026-03-02 13:01", "dao "+journal.EventAdmit+" officer=ly reason=appointed")

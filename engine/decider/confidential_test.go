@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// The engine hides such a case first. An audit relies on the rule itself.
+// The engine already hides such a case from other officers. The decider must refuse them too, because an audit relies
+// on its rules.
 func TestAConfidentialCaseRefusesThoseWhoDoNotWorkOnIt(t *testing.T) {
 	w := newWorld(t, `
 language: 1

@@ -125,7 +125,8 @@ func TestCorrectionRechecksBranchWithCountsAtTimeOfTransition(t *testing.T) {
 	o.play("02 09:00", "open", "accept", "submit")
 	o.refuses(o.try("02 10:00", journal.EventCorrect+" reason=x large=true"), casefile.CodeGuard)
 
-	o.play("02 11:00", "sign", journal.EventCorrect+" reason=x large=true") // after the result, it only mends the record
+	// after the result, a correction only changes the recorded value
+	o.play("02 11:00", "sign", journal.EventCorrect+" reason=x large=true")
 }
 
 func TestAFoundlingIsNotRegisteredWithoutItsPosting(t *testing.T) {

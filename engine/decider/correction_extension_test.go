@@ -46,7 +46,7 @@ func extended(t *testing.T, procedure string) *world {
 	return w
 }
 
-// replaceExtension has Duc ask for an amount, and his head confirm it.
+// replaceExtension has Duc correct the amount of an extension, and has his head confirm the correction.
 func (w *world) replaceExtension(t *testing.T, when string, amount Amount) {
 	t.Helper()
 	cmd := w.cmd("duc correction.replace reason=mistake")

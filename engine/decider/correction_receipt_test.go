@@ -78,7 +78,7 @@ func TestAStepWithTheRestOfTheTotalFollowsACorrectedReceipt(t *testing.T) {
 	o.correctReceipt("11 09:10", "05 09:00", "12 17:00", false)
 	o.due(t, sla.StepTimer, "2026-03-12 17:00")
 
-	// Both limits have expired by now, and the correction lifts both.
+	// Both limits have expired by now, and the correction retracts both expiries.
 	o.correctReceipt("13 09:00", "10 09:00", "17 17:00", false)
 	o.due(t, sla.StepTimer, "2026-03-17 17:00")
 }

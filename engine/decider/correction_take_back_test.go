@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// leavesNoTrace: after a move is taken back, the case is as it was before the move,
-// except for its last entry and MinExpect.
+// leavesNoTrace checks that, after a transition is taken back, the case is as it was before that transition. It ignores
+// the bookkeeping fields, such as Seq and MinExpect.
 func leavesNoTrace(journalEntries []journal.Entry, apply fold) error {
 	taken := map[int64]*casefile.Case{}
 	for i := range journalEntries {

@@ -31,7 +31,7 @@ states:
   done: {title: Xong | Done, outcome: done}
 `
 
-// A case is opened on Monday afternoon; the desk is late by half an hour.
+// This example opens a case on a Monday afternoon. The desk hands over the result half an hour late.
 func ExampleDecide() {
 	machine, _, fieldErrs := source.Procedure("certificate.yaml", []byte(certificate), nil)
 	if machine == nil {
@@ -47,7 +47,7 @@ func ExampleDecide() {
 		command := &decider.Command{Event: event, Actor: "dao"}
 		refusal := decider.Decide(machine, weekdays, office, file, command, now, &decision)
 
-		// Even a refused command may bring entries, those of the timers that were due.
+		// Even a refused command may produce entries, for the timers that have become due.
 		for i := range decision.Entries {
 			entry := &decision.Entries[i]
 			if err := casefile.Apply(file, entry); err != nil {
@@ -63,8 +63,8 @@ func ExampleDecide() {
 	send("open", time.Date(2026, 3, 2, 8, 0, 0, 0, time.UTC))
 	fmt.Println("due", weekdays.Local(file.StepTimer.Due).Format("Mon 15:04"))
 
-	send("sign", time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC))  // the procedure has no such move
-	send("give", time.Date(2026, 3, 3, 3, 30, 0, 0, time.UTC)) // the expiry is recorded before the move
+	send("sign", time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC))  // the procedure has no such transition
+	send("give", time.Date(2026, 3, 3, 3, 30, 0, 0, time.UTC)) // the expiry is recorded before the transition
 	// Output:
 	// 1 Mon 15:00:00 opened
 	// due Tue 10:00

@@ -78,8 +78,7 @@ func TestSuspensionUntilDateResumesOnThatDate(t *testing.T) {
 	w.due(t, "meeting", "2026-03-03 09:30:00.000001")
 }
 
-// A new date moves the due, and undoes no lateness; a calendar corrected since
-// does not either.
+// A new date changes the due date, but does not retract an earlier expiry. Nor does a later correction of the calendar.
 func TestCorrectionDoesNotUndoLatenessForPassedDate(t *testing.T) {
 	w := factsWorld(t, "")
 	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-03T09:30:00+07:00")

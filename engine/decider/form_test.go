@@ -17,14 +17,14 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// fixedCalendar is the Calendars of a register that only ever had one.
+// fixedCalendar implements Calendars for a district whose calendar has never changed.
 type fixedCalendar struct{ cal *calendar.Calendar }
 
 func (o fixedCalendar) CalendarAt(time.Time) *calendar.Calendar { return o.cal }
 
 func (o fixedCalendar) Calendar(string) *calendar.Calendar { return o.cal }
 
-// forms asks what can be done, which must not change the case.
+// forms returns the options that [Forms] offers, and checks that the call does not change the case.
 func (w *world) forms(tb testing.TB, cmd *Command, now time.Time) []Option {
 	tb.Helper()
 	before := contentOf(w.c)
@@ -60,7 +60,6 @@ func TestCompletedFormIsNeverRefusedForItsFields(t *testing.T) {
 	})
 }
 
-// TestEventThatIsNotOfferedIsRefused asks for events that the case does not have now.
 func TestEventThatIsNotOfferedIsRefused(t *testing.T) {
 	w := newWorld(t, "permit")
 	refused := func(when string, code casefile.Code, events ...string) {
@@ -150,7 +149,8 @@ func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, 
 	for range 5 {
 		o := h.forms(tb, cmd, now)[0]
 		if o.Refusal != nil {
-			// No form can say that a correction must change something, and set off no automatic move.
+			// A form cannot express that a correction must change something, and must not trigger an automatic
+			// transition.
 			if c.event != journal.EventCorrect && slices.Contains([]casefile.Code{casefile.CodeNeeds, casefile.CodePastDate, casefile.CodeTimer, casefile.CodeNameTheUnit, casefile.CodeAway}, o.Refusal.Code) {
 				r.Fatalf("form of %+v is refused: %v; want no refusal that the form could have prevented", cmd, o.Refusal)
 			}

@@ -27,7 +27,7 @@ func TestCompiledFSMDeterminesNextState(t *testing.T) {
 		t.Fatalf("the opening leads to %q", e.To)
 	}
 	w.refused(t, "2026-03-02 09:05", "dao skip", casefile.CodeNoSuchTransition)
-	// The guard of this move holds only if it, too, sees the FSM's destination.
+	// The guard of this transition holds only if the guard also sees the FSM's destination.
 	if e := w.do(t, "2026-03-02 09:10", "dao pass unit=north"); e.To != "check" {
 		t.Fatalf("a command leads to %q", e.To)
 	}

@@ -19,8 +19,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite golden files")
 
-// TestGoldenJournalStillDecodesAndReplays keeps the bytes of a journal for ever: journals written by
-// an earlier version must read, fold and decide the same.
+// The golden file fixes the bytes of a journal for ever. A journal that an earlier release wrote must decode, fold and
+// replay as it did then.
 func TestGoldenJournalStillDecodesAndReplays(t *testing.T) {
 	const file = "testdata/golden/story.txt"
 	var got strings.Builder

@@ -15,12 +15,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Each law is a function that returns how a history breaks it. Each is run on random
-// histories, and on one with a planted fault that it must find.
+// Each law is a function that returns an error if a history breaks it. Each runs on random histories, and on a history
+// with a planted bug that it must find.
 
 type fold func(*casefile.Case, *journal.Entry) error
 
-// foldsToState: the journal folds to the case that Decide worked on.
+// foldsToState checks that folding the journal gives the case that Decide worked on.
 func foldsToState(h *history, apply fold) error {
 	var c casefile.Case
 	for i := range h.journal {
@@ -34,8 +34,8 @@ func foldsToState(h *history, apply fold) error {
 	return nil
 }
 
-// prefixPlusRest: folding a prefix, keeping the case and folding the rest is
-// folding the whole.
+// prefixPlusRest checks that folding can be interrupted. Folding the first cut entries, passing the case through keep,
+// and folding the rest must equal folding the whole journal.
 func prefixPlusRest(h *history, cut int, keep func(*casefile.Case) *casefile.Case) error {
 	var whole casefile.Case
 	prefix := &casefile.Case{}
@@ -53,8 +53,8 @@ func prefixPlusRest(h *history, cut int, keep func(*casefile.Case) *casefile.Cas
 	return nil
 }
 
-// oneAssignee: after every entry an open case has one unit and role that hold it,
-// a duty, and a due instant or a stated wait; an ended one has none.
+// oneAssignee checks the case after every entry. An open case is assigned to one unit and role, has a duty, and has
+// either a due time or a stated wait. An ended case has none of these.
 func oneAssignee(h *history) error {
 	var c casefile.Case
 	for i := range h.journal {
@@ -72,7 +72,7 @@ func oneAssignee(h *history) error {
 	return nil
 }
 
-// sameWithSweeps: the same steps give the same bytes with sweeps in between.
+// sameWithSweeps checks that the same steps give the same journal bytes with sweeps in between.
 func sameWithSweeps(tb testing.TB, h *history, sweeps []time.Time, sweep func(*world, time.Time)) error {
 	w := h.fresh()
 	all := slices.Clone(h.steps)
@@ -95,7 +95,7 @@ func sameWithSweeps(tb testing.TB, h *history, sweeps []time.Time, sweep func(*w
 	return nil
 }
 
-// fourEyes: no person who checked or inspected also signed.
+// fourEyes checks that nobody who checked or inspected the case also signed it.
 func fourEyes(journalEntries []journal.Entry) error {
 	persons := map[string]bool{}
 	for _, e := range journal.WithoutTakenBack(journalEntries) {
@@ -116,8 +116,8 @@ func fourEyes(journalEntries []journal.Entry) error {
 	return nil
 }
 
-// decidedAgain: an auditor who decides each recorded command again, at its instant, gets
-// the recorded bytes.
+// decidedAgain checks that deciding each recorded command again at its recorded time, as an audit does, gives the
+// recorded bytes.
 func decidedAgain(h *history, journalEntries []journal.Entry) error {
 	o := journalEntries[0].Opening
 	c := &casefile.Case{ID: o.Case, District: o.District, Applicant: o.Applicant, Parent: o.Parent, Follows: o.Follows, Predecessor: o.Predecessor}
@@ -176,7 +176,7 @@ func TestInvariantsHoldOnRandomHistories(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) { walk(r, t).checkLaws(r, t) })
 }
 
-// fixedHistory returns a history with everything that the planted faults affect.
+// fixedHistory returns a history with everything that the planted bugs affect.
 func fixedHistory(t *testing.T) *history {
 	h := permitHistory(t)
 	for _, s := range []struct{ at, line string }{
@@ -215,7 +215,7 @@ func TestInvariantChecksFindPlantedBugs(t *testing.T) {
 	headless, altered := slices.Clone(h.journal), slices.Clone(h.journal)
 	headless[1].Assignee = journal.Assignee{}
 	altered[4].Deadline.Due = altered[4].Deadline.Due.Add(time.Hour)
-	lazy := func(w *world, at time.Time) { // settles at the sweep, not at its own instant
+	lazy := func(w *world, at time.Time) { // records an expiry at the time of the sweep, not at its own time
 		_ = w.send(t, nil, at)
 		if n := len(w.bytes); n > 0 && w.journal[n-1].Kind == journal.Expired {
 			e := w.journal[n-1]

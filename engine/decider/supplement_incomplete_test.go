@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// kiosk is received by the desk, and examined in one of two units. Its move supplied does not list the lease.
+// kiosk is a procedure that is received by the desk, and examined in one of two units. Its transition "supplied" does
+// not list the lease.
 const kiosk = `
 language: 1
 procedure: kiosk
@@ -157,7 +158,8 @@ func TestAnIncompleteApplicationCannotGoOnWithoutItsDocuments(t *testing.T) {
 	w.badInputs(t, "applicant"+opening+"lease lacks=plan", casefile.CodeNeeds, "lacks:not_accepted plan:missing")
 	w.do(t, kioskMorning, "dao"+opening+"lacks=plan,lease reason=x")
 
-	// Until the request is made, the holder cannot pass the case on. Of the desk, only the opener can make it, and once.
+	// Until the request is made, the assignee cannot pass the case on. At the desk, only the officer who opened the
+	// case can make the request, and only once.
 	w.badInputs(t, "han pass area=4", casefile.CodeNeeds, "lease:missing plan:missing")
 	w.refused(t, kioskMorning, "duc ask reason=x lacks=plan,lease", casefile.CodeNotYours)
 	w.do(t, kioskMorning, "dao ask reason=x lacks=plan,lease")

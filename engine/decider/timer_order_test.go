@@ -66,11 +66,11 @@ type fact struct {
 	child      int    // the position of the child whose end the command delivers
 	isEnded    bool
 	isPaused   bool   // a timer is paused after the command
-	pathToHere []fact // the moves that bring a replacement to the state; nil if the case cannot be replaced
+	pathToHere []fact // the transitions that bring a replacement to the state; nil if the case cannot be replaced
 	isExtended bool   // the command extends a limit or sets its date
 }
 
-// office is a world with a register of calendars.
+// office is a world that keeps the history of its calendars.
 type office struct {
 	*world
 	tb       testing.TB
@@ -83,7 +83,7 @@ func newOffice(tb testing.TB, m *procedure.Machine, closed []string) *office {
 	return &office{world: w, tb: tb, recorded: []time.Time{{}}, cals: []*calendar.Calendar{closedOn(tb, closed)}}
 }
 
-// closedOn is weekdays for closures that recur, because building a calendar takes longer than a history.
+// closedOn is like weekdays, but caches its calendars, because building one takes longer than playing a history.
 func closedOn(tb testing.TB, closed []string) *calendar.Calendar {
 	key := strings.Join(closed, " ")
 	if closedCalendars[key] == nil {
@@ -261,7 +261,7 @@ func (o *office) drawFacts(r *rapid.T, delays delay) (facts []fact, err error) {
 	return facts, nil
 }
 
-// transitionOf returns the declared move of a command, or nil.
+// transitionOf returns the declared transition that a command names, or nil.
 func (o *office) transitionOf(cmd *Command) *procedure.Transition {
 	if !o.c.Started() {
 		return o.m.Open
@@ -269,7 +269,7 @@ func (o *office) transitionOf(cmd *Command) *procedure.Transition {
 	return o.m.State(o.c.State).Transition(cmd.Event)
 }
 
-// drawCommand returns the end of a child, a resumption or a move. Most moves leave the case open.
+// drawCommand returns the end of a child, a resumption or a transition. Most of the transitions leave the case open.
 func (o *office) drawCommand(r *rapid.T, now time.Time) Command {
 	h := history{world: o.world}
 	if end := h.drawEnd(r, now); end != nil {
@@ -313,7 +313,7 @@ func (o *office) drawCommand(r *rapid.T, now time.Time) Command {
 	return cmd
 }
 
-// drawActor returns an officer who may make a move or, if no officer may, whoever does.
+// drawActor returns an officer who may take a transition. If no officer may, it returns the actor who does.
 func (o *office) drawActor(r *rapid.T, trans *procedure.Transition) string {
 	person := rapid.SampledFrom([]string{"-b", "-a"}).Draw(r, "person")
 	for _, by := range trans.By {
@@ -327,8 +327,8 @@ func (o *office) drawActor(r *rapid.T, trans *procedure.Transition) string {
 	return trans.By[0]
 }
 
-// noteOutcome completes a fact from its entries. path holds the moves that led to the former state, without
-// any loop, and the result is the same for the new state.
+// noteOutcome completes a fact from its entries. The parameter path holds the transitions that led to the former state,
+// without loops. The result is the same kind of path to the new state.
 func (o *office) noteOutcome(f *fact, path []fact, entries []journal.Entry) []fact {
 	c := o.c
 	f.state, f.isEnded = c.State, c.Ended()
@@ -350,7 +350,7 @@ func (o *office) noteOutcome(f *fact, path []fact, entries []journal.Entry) []fa
 	} else if hasMoved {
 		path = append(path, *f)
 	}
-	// To repeat an extension, or a move that stops a running timer, would be a new act of the office.
+	// Repeating an extension, or a transition that stops a running timer, would be a new act of the office.
 	isAct := func(x fact) bool {
 		isStopped := func(t sla.Timer) bool { return t.Active && slices.Contains(o.m.Timer(t.Name).Stops, x.state) }
 		return x.isExtended || slices.ContainsFunc(c.Timers, isStopped)
@@ -432,8 +432,9 @@ func (o *office) replaceBetween(f *fact, next time.Time) error {
 	return o.replace(f.pathToHere, voided, opened)
 }
 
-// describeTimers returns what must not depend on the order of typing. A run that ended in time keeps the due date that
-// it had, and a replacement repeats runs that have ended, so only the lateness of those is compared.
+// describeTimers describes the properties of the timers that must not depend on when the facts were entered. For some
+// runs it gives only the lateness: a run that ended in time keeps its old due date, and a replacement repeats the runs
+// that have ended.
 func (o *office) describeTimers(delays delay) string {
 	var b strings.Builder
 	known := casefile.Facts{Case: o.c, Instant: o.c.At}

@@ -87,7 +87,8 @@ func TestACorrectedStepDoesNotFollowAPeriod(t *testing.T) {
 	w.due(t, "visit", "2026-03-09 17:00")
 }
 
-// surveyedWithPeriod returns surveyed with a period as long as its steps. Its move more extends the given timers.
+// surveyedWithPeriod returns the procedure surveyed, with a period that is as long as its steps. Its transition "more"
+// extends the given timers.
 func surveyedWithPeriod(extends string) string {
 	const period = "  comment: {title: Comments, basis: [Law], within: 4 working days, deadline: false}\n"
 	return strings.NewReplacer("open: {", period+"open: {", "legal: 10 working days", extends).Replace(surveyed)

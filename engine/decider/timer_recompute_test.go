@@ -56,7 +56,7 @@ func TestACorrectedCalendarMovesOpenDues(t *testing.T) {
 	if !w.buf.Wake.Equal(at("2026-03-04 16:00")) {
 		t.Errorf("wakes at %v", w.buf.Wake.In(local))
 	}
-	// An ended case has no dues left to recompute, and accepts any calendar.
+	// An ended case has no due dates left to recalculate, and accepts any calendar.
 	w.do(t, "2026-03-02 13:00", "applicant withdraw")
 	w.cal = weekdays(t)
 	w.refused(t, "2026-03-02 14:00", "han checked", casefile.CodeClosed)
@@ -101,7 +101,7 @@ func TestCommandWithDifferentCalendarIsRejected(t *testing.T) {
 	if err := w.send(t, w.cmd("han checked"), at("2026-03-02 10:00")); !errors.Is(err, errCalendar) {
 		t.Errorf("checked with another calendar = %v; want errCalendar", err)
 	}
-	// No command brings a correction, which could otherwise hide an expiry.
+	// A command cannot introduce a corrected calendar, because that could hide an expiry.
 	if err := w.send(t, &Command{Event: journal.EventRecompute}, at("2026-03-05 10:00")); !errors.Is(err, errCalendar) {
 		t.Errorf("recompute with another calendar = %v; want errCalendar", err)
 	}

@@ -80,7 +80,7 @@ states:
   lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}
 `
 
-// newDesk returns an office whose one procedure is accepted, with the given replacements in its text.
+// newDesk returns an office that runs the procedure "accepted", with the given replacements in its text.
 func newDesk(t *testing.T, edits ...string) *office {
 	return newOffice(t, machine(t, strings.NewReplacer(edits...).Replace(accepted)), nil)
 }
@@ -160,7 +160,7 @@ func TestStatedPaymentResumesTimerAndChargesAssignee(t *testing.T) {
 	o.must(o.try("11 09:00", "paid", "09 09:00"))
 	o.due(t, "legal", "2026-03-12 17:00") // 9, 10, 11 and 12 March
 	paid := o.journal[slices.IndexFunc(o.journal, func(e journal.Entry) bool { return e.Event == "paid" })]
-	gap := paid.Gap // the desk answers for the two days before it entered the payment
+	gap := paid.Gap // the desk is charged the two days before it entered the payment
 	if gap.Assignee.Unit != "desk-1" || gap.Wait != "" || o.cals[0].Between(gap.From, gap.To) != 16*time.Hour {
 		t.Errorf("gap of paid = %+v; want 16 working hours held by desk-1, with no wait", gap)
 	}

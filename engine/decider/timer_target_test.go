@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// tightWorld is a district that gave itself less time under 0.4.0.
+// tightWorld returns a district that has set itself shorter time limits than the procedure's, as release 0.4.0 allowed.
 func tightWorld(t *testing.T) *world {
 	facts := district.Facts()
 	for name, limit := range map[string]calendar.Limit{

@@ -10,8 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// opened is the permit, opened on Monday 2 March 2026 at 09:00 and held by the
-// north unit.
+// opened returns a permit that was opened on Monday 2 March 2026 at 09:00 and is assigned to the unit north.
 func opened(tb testing.TB, more string) *world {
 	w := newWorld(tb, "permit")
 	w.do(tb, "2026-03-02 09:00", "applicant open application owner_name=An unit=north "+more)
@@ -94,7 +93,7 @@ func TestAnExtensionCountsFromTheSameStart(t *testing.T) {
 	w.due(t, "legal", "2026-03-19 17:00")
 	w.due(t, "visit", "2026-03-05 09:00")
 	w.refused(t, "2026-03-03 09:00", "lam extend reason=x", casefile.CodeAtMost)
-	// 50 % of 13 days is 6 days, given once.
+	// The warning at 50 % of 13 days comes after 6 days, and only once.
 	w.sweep(t, "2026-03-20 08:00")
 	n := 0
 	for _, e := range w.journal {
@@ -128,7 +127,7 @@ func TestAnExtensionAfterExpiryCanExpireAgain(t *testing.T) {
 	if expiries != 2 || reminders != 2 {
 		t.Errorf("%d expiries, %d reminders: %s", expiries, reminders, w.kinds(len(w.journal)))
 	}
-	// If the new due has already passed too, no second expiry is recorded.
+	// If the new due date has already passed too, no second expiry is recorded.
 	w.do(t, "2026-03-20 09:00", "dao more")
 	before := len(w.journal)
 	w.sweep(t, "2026-03-30 09:00")
@@ -267,7 +266,7 @@ func TestALateCaseStaysLateWhileSuspended(t *testing.T) {
 	}
 	w.do(t, "2026-03-19 10:00", "lam resume")
 	w.due(t, "legal", "2026-03-16 17:00")
-	// The first reminder, a working day after due, waits for a day that counts.
+	// The first reminder comes one working day after the due date, not counting the suspended days.
 	w.sweep(t, "2026-03-31 10:00")
 	for _, e := range w.journal {
 		if e.Deadline.Class == journal.Reminder && w.m.Timer("legal").WarnAt[e.Deadline.WarningIndex].Limit.N == 1 && !e.At.Equal(at("2026-03-19 17:00")) {

@@ -135,7 +135,7 @@ func TestTheOrganisationIsReadAtEachInstant(t *testing.T) {
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.sweep(t, "2026-03-20 10:00")
 	i := slices.IndexFunc(w.journal, func(e journal.Entry) bool { return e.Event == "escalate" })
-	// Recorded at the very instant of the escalation: not yet in force.
+	// The change was recorded at the very instant of the escalation, so it is not yet in force.
 	if e := w.journal[i]; e.Assignee.Unit != "leaders" || e.ConfigLog != 7 {
 		t.Errorf("entry of escalate = %+v; want holder leaders, at register 7", e)
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// posting has a wait of 15 days, with every kind of move out of it.
+// posting is a procedure with a wait of 15 days, and every kind of transition out of that wait.
 const posting = `language: 1
 procedure: posting
 version: 1
@@ -62,10 +62,10 @@ states:
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}
 `
 
-// prolong is the last move of the wait, which tests replace.
+// prolong is the last transition of the wait, which tests replace.
 const prolong = "prolong: {title: Kéo dài | Prolong, at_most: 1, extends: {visit: 7 days}}"
 
-// untilDate is an edit of posting: the wait lasts until a date, which a move may change.
+// untilDate is an edit of posting: the wait lasts until a date, which a transition may change.
 var untilDate = []string{"within: 15 days", "within: until ends_on", prolong, "move_date: {title: Dời ngày | Move the date, needs: [ends_on]}"}
 
 // newPosting returns a case that was posted on Monday 2 March 2026 at 10:00. Its 15th day is Tuesday 17 March. edits

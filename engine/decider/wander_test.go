@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// drawTransition makes a command that somebody may give, with all that it needs; a
-// sweep if nobody may do anything.
+// drawTransition draws a command that somebody may send now, with all the input that it needs. It draws a sweep if
+// nobody may do anything.
 func (h *history) drawTransition(r *rapid.T, now time.Time) *Command {
 	actors := []string{journal.Applicant, journal.Parent}
 	for _, role := range h.m.Roles {
@@ -71,12 +71,12 @@ func (h *history) drawTransition(r *rapid.T, now time.Time) *Command {
 	return cmd
 }
 
-// bound are the units of the present owner role.
+// bound returns the units that are bound to the role which owns the current state.
 func (h *history) bound(now time.Time) []string {
 	return h.org.At(now).BoundUnits(h.m.Name, h.m.State(h.c.State).Owner)
 }
 
-// give adds to a command what a need asks for.
+// give adds a value for the named input to a command.
 func (h *history) give(r *rapid.T, cmd *Command, name string, now time.Time) {
 	f := h.m.Field(name)
 	switch {

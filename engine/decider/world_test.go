@@ -20,8 +20,7 @@ import (
 // local is the zone in which tests write their instants.
 var local = time.FixedZone("", 7*3600)
 
-// at reads a local instant: "2026-03-02 09:00", seconds and a fraction if
-// need be.
+// at parses a local time such as "2026-03-02 09:00". Seconds and a fraction are optional.
 func at(s string) time.Time {
 	for _, form := range []string{"2006-01-02 15:04", "2006-01-02 15:04:05"} {
 		if t, err := time.ParseInLocation(form, s, local); err == nil {
@@ -111,7 +110,7 @@ var district = organisation.File{
 	},
 }
 
-// officers are "name:role" each.
+// officers returns officers that are each written as "name:role".
 func officers(list ...string) []organisation.Officer {
 	var out []organisation.Officer
 	for _, s := range list {
@@ -161,9 +160,8 @@ func committed(s string) (c journal.Commitment) {
 	return c
 }
 
-// cmd writes a command in one line: "officer event key=value…". Keys are
-// fields and documents of the procedure, and unit, officer, for, expect, lacks,
-// add.TIMER and unit.CHILD.
+// cmd parses a command that is written as "officer event key=value…". A key is a field or a document of the procedure,
+// or one of unit, officer, for, expect, lacks, add.TIMER and unit.CHILD.
 func (w *world) cmd(line string) *Command {
 	words := strings.Fields(line)
 	c := &Command{ID: "id", Actor: words[0], Event: words[1]}
@@ -255,7 +253,7 @@ func (w *world) refused(tb testing.TB, when, line string, code casefile.Code) *c
 	return r
 }
 
-// sweep settles until an instant.
+// sweep lets time pass, and records the entries that have become due by then.
 func (w *world) sweep(tb testing.TB, when string) {
 	tb.Helper()
 	if err := w.send(tb, nil, at(when)); err != nil {
@@ -263,7 +261,7 @@ func (w *world) sweep(tb testing.TB, when string) {
 	}
 }
 
-// kinds are the kinds of the last n entries.
+// kinds returns the kinds of the last n entries, separated by spaces.
 func (w *world) kinds(n int) string {
 	var s []string
 	for _, e := range w.journal[len(w.journal)-n:] {

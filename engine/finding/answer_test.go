@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// An answer is attached to its finding and changes none, and the finding's id stays
-// valid whatever happens to the case.
+// An answer is attached to its finding, and changes no finding. The finding's ID stays valid whatever happens to the
+// case.
 func TestAnswerAttachesToFindingWithoutChangingIt(t *testing.T) {
 	all, answered, later := machines(t), 0, 0
 	rapid.Check(t, func(r *rapid.T) {

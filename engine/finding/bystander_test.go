@@ -36,7 +36,7 @@ func TestASupplementThatIsEnteredLateIsTheDesksDelay(t *testing.T) {
 	}
 }
 
-// newOpinion opens an opinion that is due on 7 May at 17:00.
+// newOpinion opens a request for an opinion that is due on 7 May at 17:00.
 func newOpinion(t *testing.T, askers ...string) *world {
 	w := newWorld(t, "papers", standard(t))
 	w.addBoard()
@@ -121,7 +121,8 @@ func TestTheReplacementOfABacklogCaseMayAskForDocuments(t *testing.T) {
 	w.nothingBut()
 }
 
-// The time ran out on paper. Three working days from the entering on 11 May end on the 14th.
+// The time for requesting documents ran out before the case was entered on 11 May. Three working days from then end on
+// the 14th.
 func TestRequestInBacklogCaseIsJudgedFromDateOfEntry(t *testing.T) {
 	for asked, isLate := range map[string]bool{"11/05/2026 08:10": false, "15/05/2026 08:10": true} {
 		w := newWorld(t, "papers", standard(t))

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// looping is the standard framework with the indicators of circulation only.
+// looping returns the standard indicator set, reduced to the indicators of circulation.
 func looping(t testing.TB) string {
 	all := standard(t)
 	from, to := strings.Index(all, "  # Circulation:"), strings.Index(all, "  # Stagnation:")
@@ -25,8 +25,8 @@ func looping(t testing.TB) string {
 	return all[:to]
 }
 
-// newTask is a world with the procedure of tasks and several units for it:
-// "unit division level role", whose officers are "unit" and "unit2".
+// newTask returns a world with the procedure "task" and several units. Each unit is written "unit division level role",
+// and has the officers "unit" and "unit2".
 func newTask(t testing.TB) *world {
 	w := newWorld(t, "task", looping(t))
 	w.file = organisation.File{District: "d1"}
@@ -48,7 +48,7 @@ func newTask(t testing.TB) *world {
 	for _, b := range bound {
 		f.Roles = append(f.Roles, *b)
 	}
-	// Officer a stands in for the head, and e for a one week long.
+	// The officer "a" also has the head's role. The officer "e" substitutes for "a" for one week.
 	f.Units[1].Officers = append(f.Units[1].Officers, organisation.Officer{ID: "a", Roles: []string{"head"}})
 	f.Leave = []organisation.Leave{{Officer: "a", From: calendar.DateOf(2026, 3, 9), To: calendar.DateOf(2026, 3, 13), Substitute: "e"}}
 	var err error
@@ -278,8 +278,8 @@ func TestLoopingScenariosProduceExactlyExpectedFindings(t *testing.T) {
 	}
 }
 
-// J14: the officer who appraised a case may not sign it, even after a promotion. Another
-// one signs, and nothing is found.
+// The officer who appraised a case may not sign it, even after a promotion. Another officer signs, and nothing is
+// found.
 func TestAppraiserCannotSignAndAnotherSignerCausesNoFinding(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
@@ -308,7 +308,6 @@ func TestHandoverFromAbolishedUnitIsNotBuckPassing(t *testing.T) {
 	w.wantAll()
 }
 
-// An endless cycle is one finding for each passer.
 func TestEndlessCycleGivesOneFindingPerPasser(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
@@ -325,7 +324,6 @@ func TestEndlessCycleGivesOneFindingPerPasser(t *testing.T) {
 	w.wantAll("ping-pong 5: b", "ping-pong 5: c", "ping-pong 5: a", "ping-pong 5: e")
 }
 
-// An endless ping-pong is also reported once for each passer.
 func TestEndlessPingPongGivesOneFindingPerPasser(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
@@ -342,7 +340,6 @@ func TestEndlessPingPongGivesOneFindingPerPasser(t *testing.T) {
 	w.wantAll("ping-pong 9: a", "ping-pong 9: b")
 }
 
-// The third return of one unit counts, however long the path in between was.
 func TestThirdReturnCountsHoweverLongPathBetween(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `

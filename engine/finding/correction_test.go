@@ -7,7 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// Nobody can apologise for a case that has ended, so the unit that ended it by mistake answers for that.
+// Nobody can apologise in a case that has ended, so the missing apology is charged to the unit that ended the case by
+// mistake.
 func TestMissingApologyIsChargedToUnitThatEndedCaseByMistake(t *testing.T) {
 	for by, want := range map[string][]string{"desk2": {"held desk"}, "applicant": nil} {
 		w := newWorld(t, "permit", standard(t))

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// wantLateResult checks that the case was settled late.
+// wantLateResult checks that the case was resolved late.
 func (w *world) wantLateResult() {
 	w.t.Helper()
 	h, err := history.Of(w, w.machine, w.entries, w.now)
@@ -120,7 +120,7 @@ func TestARequestIsOverdueBeforeItIsAnswered(t *testing.T) {
 	w.wantParties("overdue", "held asked") // its officer has had 40 of the 47 hours
 }
 
-// The expert overruns the step, and the leader holds the case when it runs out.
+// The expert overruns the step, and the leader has the case when its time limit expires.
 func TestBreakdownAttributesDelayToOfficerWhoOverran(t *testing.T) {
 	w := newTown(t)
 	w.open("late", "permit", at("02/03/2026 09:00"))

@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// A case of another system is seen with the land office on 2 March, and nothing happens to it for three months.
+// This example checks a case from another system's event log. The case reaches the land office on 2 March, and nothing
+// happens to it for three months.
 func ExampleTrace() {
 	hours, err := procedures.Calendar("weekdays")
 	if err != nil {

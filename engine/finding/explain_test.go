@@ -17,7 +17,6 @@ func (plain) Party(p finding.Party) i18n.Text { return i18n.Text{VI: p.Unit, EN:
 func (plain) Timer(name string) i18n.Text     { return i18n.Text{VI: name, EN: name} }
 func (plain) Zone() calendar.Zone             { return calendar.Zone{} }
 
-// Text in brackets appears only if its placeholders have values.
 func TestBracketedTextAppearsOnlyIfPlaceholdersHaveValues(t *testing.T) {
 	x := indicator.Indicator{Message: i18n.Text{VI: "{sender}[ qua {holder}]", EN: "{sender}[ through {holder}]"}}
 	f := finding.Finding{Parties: []finding.Party{{Part: finding.Sent, Unit: "a"}, {Part: finding.Sent, Unit: "b"}}}

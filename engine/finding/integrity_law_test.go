@@ -16,7 +16,6 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// On random histories the detectors agree with a naive reader of the whole journal.
 func TestDetectorsAgreeWithNaiveJournalReader(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
 	attachments := []string{"drawings", "title", "consent"}
@@ -124,8 +123,8 @@ func apologised(e *journal.Entry) bool { return e.Event == "apologise" }
 
 func asked(e *journal.Entry) bool { return slices.Contains(e.Issued, procedure.SupplementRequest) }
 
-// since counts entries of a kind in the present run of the timer, which begins
-// with every arrival at the appraiser's.
+// since counts the matching entries in the current run of the timer. A run begins whenever the case enters the state
+// "check".
 func since(past []journal.Entry, of func(*journal.Entry) bool) (n int) {
 	for i := range past {
 		if past[i].To == "check" {

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// scenario is a scenario with the findings of one indicator, in the form of world.wantFindings. No
-// other indicator of its family may find anything.
+// scenario is a story with the findings that one indicator must produce, in the format of world.wantFindings. No other
+// indicator of its family may find anything.
 type scenario struct {
 	name, story string
 	indicator   string
@@ -35,7 +35,7 @@ func runScenarios(t *testing.T, family []string, tales []scenario) {
 	}
 }
 
-// integrity lists the indicators of what the law owes to an applicant.
+// integrity lists the indicators that check an office's legal duties towards an applicant.
 var integrity = []string{"improper-supplement", "missing-apology"}
 
 func TestLateOrRepeatedDocumentRequestIsImproperSupplement(t *testing.T) {
@@ -249,8 +249,8 @@ func TestNoApologyIsOwedForLimitShorterThanDay(t *testing.T) {
 	w.wantFindings("missing-apology")
 }
 
-// A closure recorded only after the case is late lifts the lateness and the findings
-// that rested on it. One announced in advance moves the due before it passes.
+// A closure that is recorded only after the case is late retracts the lateness and the findings that rested on it. A
+// closure that is announced in advance moves the due date before it passes.
 func TestLaterClosureRetractsLatenessAndItsFindings(t *testing.T) {
 	for _, x := range []struct {
 		recorded string
@@ -270,7 +270,8 @@ func TestLaterClosureRetractsLatenessAndItsFindings(t *testing.T) {
 	}
 }
 
-// An act names the actor, and an omission the holder while the work was due.
+// A finding about an act names the actor. A finding about an omission names the assignee at the time when the work was
+// due.
 func TestFindingNamesActorForActAndAssigneeForOmission(t *testing.T) {
 	for _, x := range []struct{ story, indicator, unit, officer string }{
 		{`

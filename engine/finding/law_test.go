@@ -19,9 +19,8 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// Law 5, for every indicator of the standard framework: the findings as of an instant
-// are the same whatever has happened since and whether or not anybody swept, while the
-// register keeps changing.
+// This is law 5, for every indicator of the standard set. The findings as of an instant are the same whatever has
+// happened since, and whether or not the case was swept. The configuration log keeps changing meanwhile.
 func TestFindingsAsOfInstantIgnoreLaterEventsAndSweeps(t *testing.T) {
 	all := machines(t)
 	seen := map[string]int{}
@@ -42,7 +41,7 @@ func TestFindingsAsOfInstantIgnoreLaterEventsAndSweeps(t *testing.T) {
 			gap := int64(w.entries[n].At.Sub(w.entries[n-1].At) / time.Microsecond)
 			until = w.entries[n-1].At.Add(time.Duration(rapid.Int64Range(0, gap-1).Draw(r, "after")) * time.Microsecond)
 		}
-		swept := n // entries that were written; who sweeps later writes the others
+		swept := n // the entries written so far; a later sweep writes the others
 		for swept > 1 && w.entries[swept-1].Actor == journal.Engine && w.entries[swept-1].Event != journal.EventRecompute &&
 			w.entries[swept-1].Kind != journal.ChildEnded && w.entries[swept-1].Kind != journal.Retracted && rapid.Bool().Draw(r, "not swept") {
 			swept--

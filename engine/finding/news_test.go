@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// checkNews follows a journal as a subscriber does. By each entry, every party of every finding must have been announced.
-// Nothing may be news twice, or the scheduler would flag it without end.
+// checkNews follows a journal as a subscriber does. At each entry, every party of every finding must have been reported
+// as new, then or earlier. Nothing may be reported as new twice, or the scheduler would flag it without end.
 func checkNews(r finding.ConfigLog, m *procedure.Machine, entries []journal.Entry) error {
 	announced := map[[3]string]bool{}
 	h := history.New(r, m)
@@ -35,7 +35,8 @@ func checkNews(r finding.ConfigLog, m *procedure.Machine, entries []journal.Entr
 		}
 
 		for i, f := range found {
-			for _, party := range append([]finding.Party{{}}, f.Parties...) { // a route is news too
+			// a finding without parties must be reported too
+			for _, party := range append([]finding.Party{{}}, f.Parties...) {
 				key := [3]string{f.Indicator, party.Unit, party.Officer}
 				if !announced[key] && !slices.Contains(news, i) {
 					return fmt.Errorf("entry %d: %v was never announced", e.Seq, key)
@@ -57,7 +58,8 @@ func TestEveryFindingIsReportedAsNewAtSomeEntry(t *testing.T) {
 	})
 }
 
-// A corrected calendar makes the step late anew after a handover. The time before the forward takes all the excess.
+// A corrected calendar makes the step expire again after a handover. The whole overrun is charged to the time before
+// the forward.
 func TestADelayMayBeProvedAfterItsHandover(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`

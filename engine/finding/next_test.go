@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// A case is left alone, while its officers go on leave. From each instant that the detectors name to the
-// tick before the next, nothing changes. A detector that waits for an instant without asking hasCome fails here.
+// A case is left alone, while its officers go on leave. The findings must not change before the next time that
+// FindWithNext returns. This test fails for a detector that waits for a time without calling hasCome.
 func TestFindingsDoNotChangeBeforeNextCheckTime(t *testing.T) {
 	all, changes := machines(t), map[string]int{}
 	rapid.Check(t, func(r *rapid.T) {
@@ -43,7 +43,7 @@ func TestFindingsDoNotChangeBeforeNextCheckTime(t *testing.T) {
 			}
 			for i := range found {
 				if isOverdue(found[i]) {
-					found[i].Lost, found[i].Shares = 0, nil // they keep up with the account
+					found[i].Lost, found[i].Shares = 0, nil // they grow with the time breakdown
 				}
 				if isOngoing := found[i].Indicator == "idle" && found[i].To.Equal(h.Until); isOngoing {
 					found[i].Lost, found[i].To = 0, time.Time{} // so do these
@@ -73,7 +73,7 @@ func TestFindingsDoNotChangeBeforeNextCheckTime(t *testing.T) {
 	}
 }
 
-// The expert's share is exactly eight hours for good, while the leader's grows.
+// The expert's share stays at exactly eight hours, which is the threshold, while the leader's share grows.
 func TestShareAtThresholdDoesNotCauseRecheckEverySecond(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`

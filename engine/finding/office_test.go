@@ -35,8 +35,7 @@ func (w *town) letters(prefix string, n int, now time.Time) (issue func(i int, n
 	return func(i int, now time.Time) { w.do(fmt.Sprintf("%s%03d", prefix, i), now, "expert", "issue") }
 }
 
-// Three permits lie while forty letters that came later are written (LAW 5.4,
-// story 14).
+// Three permits are left untouched while forty letters that came later are written.
 func TestHandlingEasyCasesBeforeOlderHardOnesIsReported(t *testing.T) {
 	for _, looked := range []bool{false, true} {
 		w := newTown(t)
@@ -63,7 +62,8 @@ func TestHandlingEasyCasesBeforeOlderHardOnesIsReported(t *testing.T) {
 	}
 }
 
-// The same permits have been to the counter of the expert's own unit, and lie after their reissue.
+// As above, but the permits have reached the counter of the expert's own unit, and are neglected after they are sent
+// back for reissue.
 func TestAReissuedCaseQueuesAgainInItsUnit(t *testing.T) {
 	text, err := os.ReadFile("testdata/town/permit.yaml")
 	if err != nil {
@@ -97,8 +97,8 @@ func TestAReissuedCaseQueuesAgainInItsUnit(t *testing.T) {
 	w.offices("16/03/2026 17:00", "easy-first expert 3/3 02/03 09:00-10/03 15:00")
 }
 
-// Letters that came in the morning lie, and later ones of the same afternoon are
-// written: they have the same limit, and none is easier.
+// Letters from the morning are left untouched, while letters from the same afternoon are written. All have the same
+// limit, so none counts as easier.
 func TestLaterCasesWithSameLimitDoNotCountAsEasier(t *testing.T) {
 	w := newTown(t)
 	w.letters("morning", 3, at("02/03/2026 08:00"))
@@ -125,7 +125,7 @@ func (w *town) neglectPermits(from string, eachEvening func(now time.Time)) {
 	}
 }
 
-// The habit would show on the seventh day, but the quarter ends after five.
+// The pattern would show on the seventh day, but the quarter ends after five.
 func TestPatternsResetEachQuarter(t *testing.T) {
 	w := newTown(t)
 	w.neglectPermits("25/03/2026", func(time.Time) {})

@@ -184,7 +184,7 @@ func (w *world) withoutExperts(from, to string) {
 	w.reorganise(to, func(f *organisation.File) { f.Unit("expert").Officers = staff })
 }
 
-// wantShares checks the shares in the account of the case, each written as "unit hours".
+// wantShares checks the shares in the case's time breakdown, each written as "unit hours".
 func (w *world) wantShares(want ...string) {
 	w.t.Helper()
 	var got []string
@@ -243,7 +243,8 @@ func TestAVacancyIsAFindingOnlyIfThePostWasLeftUnfilled(t *testing.T) {
 	})
 }
 
-// Nobody has the expert's role for two days, which the board answers for. The findings of both units cite the same entries.
+// Nobody has the expert's role for two days, which are charged to the board. The findings of both units cite the same
+// entries.
 func TestTheDelaysOfTwoUnitsKeepTheirIDsAndAnswers(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.addBoard()
@@ -268,7 +269,8 @@ func TestTheDelaysOfTwoUnitsKeepTheirIDsAndAnswers(t *testing.T) {
 }
 
 func TestWithoutItsRelativesACaseHasNoFalseFinding(t *testing.T) {
-	// The expert is 2 hours over. Whether that is a fifth depends on the opinion, whose journal is not at hand.
+	// The expert is 2 hours over. Whether that is a fifth of the delay depends on the opinion, whose journal is not
+	// available.
 	w := newWorld(t, "papers", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open

@@ -20,7 +20,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Each kind of buck-passing stands before its honest twins. A step allows 48 hours, so sitting on it takes over 24.
+// Each kind of buck-passing is followed by similar stories that are honest. A step allows 48 hours, so sitting on a
+// case means keeping it for more than 24.
 func TestBuckPassingIsFoundAndHonestCounterpartsAreNot(t *testing.T) {
 	const (
 		filedAgain = "; 70 dan open plan=1 unit=land"
@@ -159,7 +160,7 @@ func TestTheMessageListsThePassesWithTheirReceivers(t *testing.T) {
 	}
 }
 
-// Sam holds the case for 1, 2 and 4 hours. Only the second return is empty.
+// Sam has the case for 1, 2 and 4 hours. Only the second return has nothing new recorded.
 func TestTheHoursCoverEveryListedPass(t *testing.T) {
 	found := playMatter(t, "3 lea submit draft=2; 4 sam back reason; "+
 		"5 lea submit draft=3; 7 sam back reason; 9 lea submit; 13 sam back reason").passing(i18n.EN)
@@ -244,7 +245,8 @@ procedures: {}
 `
 )
 
-// matter is one person's application in a real engine. number is that of its latest case.
+// matter is one person's application in a real engine. It may span a chain of cases, which are linked by refiling or
+// transfer. The field number is that of the latest case.
 type matter struct {
 	*testing.T
 	store  *memory.Store

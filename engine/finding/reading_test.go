@@ -11,8 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// values reads an indicator of the standard framework off a survey, as
-// "name part/whole=value".
+// values returns the readings of a standard indicator in a survey, each written as "name part/whole=value".
 func (w *town) values(s *finding.Survey, id string) (list []string) {
 	w.t.Helper()
 	for _, r := range w.indicatorSet.Readings(&s.Sum) {
@@ -37,8 +36,8 @@ func (w *town) reads(s *finding.Survey, id string, want ...string) {
 	}
 }
 
-// Of 284 cases that a commune took over 127 were settled in time, 94 late, and
-// 57 are open and overdue. The rate counts those too.
+// Of 284 cases that a commune took over, 127 were resolved in time, 94 were resolved late, and 57 are open and overdue.
+// The rate counts the overdue cases too.
 func TestOnTimeRateCountsOpenOverdueCases(t *testing.T) {
 	w := newTown(t)
 	start := at("02/03/2026 09:00")
@@ -67,7 +66,6 @@ func TestOnTimeRateCountsOpenOverdueCases(t *testing.T) {
 	w.reads(s, "ageing", "0-5 6/0=6.0", "6-10 0/0=0.0", "11-20 0/0=0.0", "21-60 57/0=57.0", "61 0/0=0.0")
 }
 
-// A case that was given back and filed again keeps its age.
 func TestCaseAgeSurvivesRefiling(t *testing.T) {
 	w := newTown(t)
 	w.cases["again"] = &casefile.Case{
@@ -78,13 +76,13 @@ func TestCaseAgeSurvivesRefiling(t *testing.T) {
 	w.reads(s, "ageing", "0-5 0/0=0.0", "6-10 0/0=0.0", "11-20 0/0=0.0", "21-60 1/0=1.0", "61 0/0=0.0")
 }
 
-// One case whose due is moved by a supplement, an extension and an apology, judged by
-// each of the two dues.
+// A supplement, an extension and an apology move the due date of a case. The case is judged once by its original due
+// date, and once by its current one.
 func TestCaseIsJudgedSeparatelyByOriginalAndCurrentDueDate(t *testing.T) {
 	w := newTown(t)
-	w.open("c", "permit", at("02/03/2026 09:00")) // first due 16/03
+	w.open("c", "permit", at("02/03/2026 09:00")) // the original due date is 16/03
 	w.do("c", at("04/03/2026 09:00"), "expert", "request", "reason=x", "lacks=plan")
-	w.do("c", at("11/03/2026 09:00"), "applicant", "supplied", "plan") // anew: 25/03
+	w.do("c", at("11/03/2026 09:00"), "applicant", "supplied", "plan") // the timer restarts, and is due on 25/03
 	w.do("c", at("24/03/2026 09:00"), "expert", "apologise", "reason=x", "new_date=2026-04-03")
 	w.do("c", at("30/03/2026 09:00"), "expert", "submit")
 	w.do("c", at("31/03/2026 09:00"), "leader", "sign")

@@ -29,7 +29,7 @@ func TestCaseEnteredByNextWorkingDayHasNoFinding(t *testing.T) {
 	}
 }
 
-// The three days for a request run from the receipt, and whoever used them up answers.
+// The three days for requesting documents run from the time of receipt. The finding names whoever used them up.
 func TestARequestForAttachmentsCountsFromTheReceipt(t *testing.T) {
 	const ask = " appraiser ask reason lacks=drawings"
 	for name, c := range map[string]struct {
@@ -57,7 +57,7 @@ func TestARequestForAttachmentsCountsFromTheReceipt(t *testing.T) {
 	w.wantParties("improper-supplement", "held appraiser/appraiser2")
 }
 
-// By the receipt that is stated first, the case is due on Monday 11 May, the day of the request.
+// By the time of receipt that is stated first, the case is due on Monday 11 May, the day of the request.
 func TestALaterReceiptRefutesARequestAtTheDeadline(t *testing.T) {
 	mistyped := newWorld(t, "papers", standard(t))
 	mistyped.play(`
@@ -74,7 +74,7 @@ func TestALaterReceiptRefutesARequestAtTheDeadline(t *testing.T) {
 	}
 }
 
-// The case is due on Monday 11 May by either receipt.
+// The case is due on Monday 11 May by either time of receipt.
 func TestASlightlyLaterReceiptExcusesNoRequestAtTheDeadline(t *testing.T) {
 	w := newWorld(t, "papers", standard(t))
 	w.play(`

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/indicator"
 )
 
-// A district may have recorded a framework of its own, and its register must stay readable.
+// A district may have recorded an indicator set of its own, and its configuration log must stay readable.
 func TestRecordedIndicatorSetMayUseRetiredFeatures(t *testing.T) {
 	indicatorSet, diags := finding.NewIndicatorSet(indicator.Data{Name: "own", Edition: "1", Indicators: []indicator.Indicator{
 		{ID: "refiled", Detector: "refiled", Severity: indicator.Warning, Message: i18n.Verbatim("{steps}")},

@@ -32,8 +32,8 @@ func (w *world) late(timer, until string) map[string]string {
 	return late
 }
 
-// Shelved until the last minutes: the specialist's doing, not that of the leader
-// who got the case at 16:40 and signed the next morning.
+// The specialist shelves the case until its last minutes. The leader, who gets it at 16:40 and signs the next morning,
+// is not to blame.
 func TestShelvedCaseIsChargedToSpecialistNotLastMinuteSigner(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
@@ -53,7 +53,7 @@ func TestShelvedCaseIsChargedToSpecialistNotLastMinuteSigner(t *testing.T) {
 	}
 }
 
-// Late over Tết: three working days, not twelve.
+// The case is late over Tết, by three working days and not by twelve.
 func TestLatenessOverHolidaysCountsOnlyWorkingDays(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
@@ -69,8 +69,8 @@ func TestLatenessOverHolidaysCountsOnlyWorkingDays(t *testing.T) {
 	}
 }
 
-// A unit is abolished overnight and its cases handed on: nobody passed anything.
-// The step is 232 hours over its 48. The units had it for 168 and 112 hours, and share the excess in that proportion.
+// A unit is abolished overnight and its cases are handed on, which is not buck-passing. The step is 232 hours over its
+// 48. The units had it for 168 and 112 hours, and share the overrun in that proportion.
 func TestAbolishedUnitAndSuccessorShareOverrunProportionally(t *testing.T) {
 	w := newWorld(t, "land", standard(t))
 	w.play(`
@@ -95,7 +95,7 @@ func TestAbolishedUnitAndSuccessorShareOverrunProportionally(t *testing.T) {
 	}
 }
 
-// A leader signs on Friday what came in the week, each in time.
+// A leader signs the week's cases on Friday, each within its limit.
 func TestWeeklyBatchSigningWithinLimitsHasNoFinding(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`

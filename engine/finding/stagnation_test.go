@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Each way to let a case stand still is found, and its honest counterpart is not.
 func TestStagnationIsFoundAndHonestCounterpartsAreNot(t *testing.T) {
 	for _, c := range []struct {
 		name, indicator, story string
@@ -116,7 +115,7 @@ func TestOverdueNamesOnlyPartiesWithLargeShareOfOverrun(t *testing.T) {
 	w.wantParties("overdue", "held expert/expert", "held desk")
 }
 
-// A signing desk that sends a draft back once more each time.
+// The signer sends the draft back every time that it is submitted.
 func TestRepeatedReturnsBySignerAreReportedAsPingPong(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.do("04/05/2026 08:00 desk open")

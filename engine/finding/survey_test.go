@@ -41,7 +41,7 @@ func TestSurveyFiltersByPeriodUnitAndProcedure(t *testing.T) {
 			Carried: 1, New: 1, OnTime: 1, Missed: 1, Results: 1, Worked: 81 * time.Hour, Ages: []int{5},
 			OriginalDues: finding.OriginalDueCounts{Late: 1}, Due: finding.Outcomes{InTime: 1, Overdue: 1}, Promised: finding.Outcomes{InTime: 1, Overdue: 1},
 		},
-		// The permit was settled in the period, and the letter became late in it.
+		// The permit was resolved in the period, and the letter became late in it.
 		Units: []finding.UnitWork{
 			{District: "d1", Unit: "expert", Steps: 2, Over: 1_000_000, Overrun: 16 * time.Hour},
 			{District: "d1", Unit: "leader", Steps: 1}, // 10 hours over, but the permit was on time
@@ -71,7 +71,7 @@ func TestSurveyFiltersByPeriodUnitAndProcedure(t *testing.T) {
 	}
 }
 
-// A leader can show that a case that ran late was theirs for two hours of it.
+// A leader can show that they had a late case for only two hours.
 func TestSurveyShowsHowLittleOfLateCaseOfficerHeld(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 09:00"))
@@ -160,9 +160,8 @@ func wanderTown(t *rapid.T, w *town) {
 	}
 }
 
-// Every case of the period is in exactly one column for each due, and the procedures add
-// up to the whole. Neither the times of sweeps nor the order of unrelated cases in the
-// log changes anything.
+// Every case of the period is in exactly one column for each kind of due date, and the procedures add up to the whole.
+// Neither the times of sweeps nor the order of unrelated cases in the log changes anything.
 func TestEveryCaseIsCountedOnce(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newTown(t)

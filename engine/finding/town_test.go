@@ -20,14 +20,13 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// town is a district with the procedures of testdata, many cases, and the log
-// they write. Each role has a unit of its name, with officers "role" and "role2".
-// It is the register that surveys read, too.
+// town is a district with the procedures of testdata, many cases, and their log. Each role has a unit of the same name,
+// with the officers "role" and "role2". The town also serves as the configuration log that surveys read.
 type town struct {
 	t            testing.TB
 	machines     map[string]*procedure.Machine
 	calendar     *calendar.Calendar
-	before       *calendar.Calendar // that it replaced, if any
+	before       *calendar.Calendar // the previous calendar, if any
 	indicatorSet *finding.IndicatorSet
 	org          *organisation.Timeline
 	cases        map[string]*casefile.Case

@@ -41,7 +41,7 @@ func machines(t testing.TB) []*procedure.Machine {
 	return list
 }
 
-// walk is a random history of one case in a district whose register changes.
+// walk is a random history of one case in a district whose configuration changes.
 type walk struct {
 	*rapid.T
 	machine   *procedure.Machine
@@ -101,7 +101,7 @@ var vietnam = sync.OnceValue(func() *calendar.Calendar {
 	return c
 })
 
-// editions are the standard framework, and a stricter one.
+// editions returns the standard indicator set, and a stricter one.
 var editions = sync.OnceValue(func() []*finding.IndicatorSet {
 	text, err := os.ReadFile("../internal/indicator/shipped/standard.yaml")
 	if err != nil {
@@ -157,8 +157,8 @@ func (w *walk) decide(cmd *decider.Command) {
 	}
 }
 
-// command returns the end of a child, or a command that somebody may give now with the
-// input that its move needs.
+// command returns the end of a child, or a command that somebody may send now, with the input that its transition
+// needs.
 func (w *walk) command() *decider.Command {
 	for i := range w.c.Children {
 		if ch := &w.c.Children[i]; ch.Open() && rapid.Bool().Draw(w.T, "ends") {

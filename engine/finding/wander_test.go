@@ -16,8 +16,8 @@ import (
 
 func init() { testenv.FixProperties(20) }
 
-// commandsByState lists the commands that a task's holder may give in each state: to every unit,
-// with and without adding something.
+// commandsByState lists the commands that a task's assignee may send in each state: to every unit, with and without
+// adding something.
 var commandsByState = map[string][]string{
 	"route": {"place"},
 	"work":  {"not_ours reason", "forward reason", "forward reason", "ask reason", "submit", "record position", "ask reason position", "submit draft", "show"},

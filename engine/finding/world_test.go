@@ -25,8 +25,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// world is one district with one procedure and one case. It is the register that
-// findings read, too.
+// world is one district with one procedure and one case. It also serves as the configuration log that the detectors
+// read.
 type world struct {
 	t            testing.TB
 	machine      *procedure.Machine
@@ -331,7 +331,7 @@ func (w *world) nothingBut(ids ...string) {
 	}
 }
 
-// close corrects the district's calendar at an instant: these dates are closed.
+// close corrects the district's calendar at the time recorded, so that the given dates are closed.
 func (w *world) close(recorded string, dates ...string) {
 	w.t.Helper()
 	o := calendar.Overrides{District: "d1"}
@@ -383,7 +383,7 @@ func evidence(seqs []int64) string {
 	return strings.Trim(strings.ReplaceAll(fmt.Sprint(seqs), " ", ","), "[]")
 }
 
-// standard is the framework that ships.
+// standard returns the text of the indicator set that ships with motcua.
 func standard(t testing.TB) string {
 	t.Helper()
 	b, err := os.ReadFile("../internal/indicator/shipped/standard.yaml")

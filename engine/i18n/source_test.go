@@ -159,7 +159,7 @@ func isMsg(t types.Type) bool {
 	return ok && named.Obj().Name() == "Msg" && named.Obj().Pkg().Name() == "i18n"
 }
 
-// usesInTemplate finds the calls of say and sayVI in a template file.
+// usesInTemplate finds the calls of tr and trVI in a template file.
 func usesInTemplate(t *testing.T, name, source string) []use {
 	t.Helper()
 	top := parse.New(name)

@@ -76,7 +76,7 @@ func fill(v reflect.Value, n *int) {
 	case calendar.Limit:
 		v.Set(reflect.ValueOf(calendar.Limit{N: int64(*n), Unit: calendar.WorkingDay, CutOff: -1}))
 		return
-	case sla.Limit: // a case never holds a share of the total, only the minutes that it gave
+	case sla.Limit: // an entry never stores a share of the total, only the resulting limit
 		fill(v.FieldByName("Limit"), n)
 		fill(v.FieldByName("Until"), n)
 		return

@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/loop"
 )
 
-// Binh sits on a case for 60 of 64 hours and forwards it untouched. Later the chair returns a draft, and gets a better
-// one. Only Binh has passed the buck.
+// Binh keeps a case for 60 of the 64 hours allowed, and forwards it without doing any work. Later the chair sends a
+// draft back, and gets a revised one. Judge finds that only Binh has passed the buck.
 func Example() {
 	binh := loop.Party{Unit: "land", Officer: "binh"}
 	chair := loop.Party{Unit: "board", Officer: "chair"}
@@ -26,7 +26,8 @@ func Example() {
 	// Output: passed-on binh 60h0m0s
 }
 
-// The land office sends a dossier back to the desk twice. Handing over the result at the end is no return.
+// The land office sends a case back to the desk twice. The final handover of the result to the desk does not count as a
+// return.
 func ExampleReturns() {
 	history := []loop.Handover{
 		{Seq: 1, From: "desk", To: "land"},

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Neither the night, nor a choice, nor a new address keeps an officer from hearing of it.
+// The alert is sent even at night, whatever the officer's settings, and even if the officer's address has just changed.
 func TestOfficerIsAlwaysNotifiedOfLoginChange(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	chi := view.Identity{District: "ward", Officer: "chi"}
@@ -51,7 +51,8 @@ func TestOfficerIsAlwaysNotifiedOfLoginChange(t *testing.T) {
 	c.expect(time.Hour, "")
 }
 
-// The districts that a ward continues have its names too, but no round that would send and drop an alert.
+// A merged ward's former districts also store its officers' names. They must get no alert, because no background work
+// would send and remove it there.
 func TestAMergerKeepsNoOldAddress(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	town := Replaced(WardWithMail, "district: ward", "district: town\ncontinues: ward")

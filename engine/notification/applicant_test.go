@@ -127,7 +127,7 @@ func TestTheReplacementOfAVoidedCaseIsAnnounced(t *testing.T) {
 	c.expect(time.Hour, "")
 }
 
-// The result was sent, although the move could still be taken back for one more instant.
+// The result is notified at the last moment at which the transition can still be taken back.
 func TestApplicantGetsCorrectionWhenNotifiedTransitionIsTakenBack(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	id := c.OpenWithContact(citizen)
@@ -156,7 +156,7 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 		t.Errorf("it went to %s, and the alert is %+v", notified.To.Email, c.alert("notification_rejected"))
 	}
 
-	// An address that was accepted may be a stranger's.
+	// An address that accepted the message may belong to a stranger, so a corrected address gets the message again.
 	c.correct(id, engine.Correct, "an", "phone", "Mai <mai@home.example>")
 	c.expect(10*time.Minute, "")
 	c.correct(id, engine.Correct, "an", "phone", "mai2@home.example")
@@ -359,7 +359,7 @@ func TestAnOfficersNotificationsMustFailForADayToRaiseAnAlert(t *testing.T) {
 	}
 }
 
-// withoutSender opens a store as a command does, which leaves the sending to the server.
+// withoutSender opens an engine without a Sender, as the command line does. It leaves the sending to the server.
 func withoutSender(t *testing.T, s store.Store) *notifyingCity {
 	return &notifyingCity{City: OpenCity(t, engine.Config{Store: s, Plugins: []engine.Plugin{notification.New(notification.Config{})}})}
 }
@@ -430,7 +430,7 @@ func TestApplicantIsNotifiedOfChildCasesRequest(t *testing.T) {
 	}
 	c.wantOnCase(id, "was sent a notification")
 
-	// The second request has the same due, and the same number in its journal.
+	// The second request has the same due date as the first, and the same entry number in its own journal.
 	police.Act(children[1].ID, "request", "dung")
 	c.expect(15*time.Minute, "")
 	police.Act(children[0].ID, "supplied", "dung")
@@ -441,7 +441,7 @@ func TestApplicantIsNotifiedOfChildCasesRequest(t *testing.T) {
 	c.expect(15*time.Minute, "applicant:status")
 }
 
-// spreadStore is a store on several machines, of which one may be down.
+// spreadStore is a store that acts as if its districts were on different machines, one of which may be down.
 type spreadStore struct{ *storetest.Faulty }
 
 func (spreadStore) MixesDistricts() bool { return false }

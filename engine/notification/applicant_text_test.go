@@ -34,8 +34,8 @@ func (c *notifyingCity) openWithContact(resultBy string) string {
 	return opened.Case
 }
 
-// wantHeadline checks the one notification that the applicant of a case gets within an hour. It must have the headline
-// of their page, which is returned in English.
+// wantHeadline checks that the applicant of a case gets one notification within an hour, and that it has the headline
+// of the applicant's page. It returns the notification and the English headline.
 func (c *notifyingCity) wantHeadline(id string) (outbound.Notification, string) {
 	c.T.Helper()
 	ctx := c.T.Context()

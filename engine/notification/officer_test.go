@@ -10,8 +10,8 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
-// newWarnedCases returns two cases of an at 09:00 on Monday 9 March, their last day. Their first step is late, and an
-// has been told of Friday's warnings.
+// newWarnedCases returns two cases that An has claimed. The clock shows 09:00 on Monday 9 March, the day on which they
+// are due. Their first step is late, and An has been notified of Friday's warnings.
 func newWarnedCases(t *testing.T) (c *notifyingCity, first, second string) {
 	c = newNotifyingCity(t, Replaced(ProcedureTexts["permit"], "1 working day after", "1 working day before"), nil)
 	first, second = c.OpenWithContact(""), c.OpenWithContact("")
@@ -111,7 +111,8 @@ func TestOfficerIsNotifiedWhenSupplementArrives(t *testing.T) {
 	}
 }
 
-// The documents come with a move that stays in the wait, so the engine itself records that the wait is over.
+// The documents come with a transition that stays in the waiting state, so the engine itself records that the wait is
+// over.
 func TestDeskIsNotifiedWhenLastDocumentArrives(t *testing.T) {
 	notified := map[string]string{engine.ActorApplicant: "an:returned binh:returned", "an": "binh:returned"}
 	for supplier, want := range notified {

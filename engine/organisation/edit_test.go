@@ -36,7 +36,8 @@ func summary(f *organisation.File) (lines []string) {
 	return slices.Sorted(slices.Values(lines))
 }
 
-// Merging a planned edit gives what making it after the other would.
+// Merging a planned edit into a file that was edited meanwhile must equal applying the planned edit after the other
+// one.
 func TestMergeEqualsApplyingEditsInSequence(t *testing.T) {
 	edits := []func(*organisation.File){
 		func(f *organisation.File) { f.SetPost("desk", "em", []string{"clerk"}) },

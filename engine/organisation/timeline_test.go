@@ -14,8 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// city is a district of n units with four officers each, and the changes that
-// days of leave bring, one after another.
+// city returns the file of a district with n units of four officers each, and n procedures.
 func city(n int) *organisation.File {
 	f := &organisation.File{District: "d", Calendar: "c"}
 	for i := range n {

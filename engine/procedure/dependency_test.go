@@ -49,7 +49,7 @@ func from(name string, procedures ...string) Document {
 	return Document{Name: name, ResultOf: procedures}
 }
 
-// diagnostics compiles a procedure of the catalogue and lists its faults.
+// diagnostics compiles a procedure of the catalogue and lists its diagnostics.
 func (c catalogue) diagnostics(t interface{ Fatalf(string, ...any) }, name string) string {
 	m, diags := Compile(c[name], c.find)
 	if m == nil {
@@ -151,8 +151,8 @@ func TestDependencyCycleOfAnyLengthIsReportedAtEachMember(t *testing.T) {
 	})
 }
 
-// In any catalogue, a cycle is reported exactly when a naive search finds a result that is
-// unobtainable from nothing. Once the reported cycles are fixed, every result is obtainable.
+// In any catalogue, a cycle is reported exactly when a naive search finds a result that an applicant cannot obtain
+// without already having some result. Once the reported cycles are fixed, every result is obtainable.
 func TestDependencyCyclesAgreeWithNaiveSearch(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := catalogue{}
@@ -217,8 +217,8 @@ func TestDependencyCyclesAgreeWithNaiveSearch(t *testing.T) {
 	})
 }
 
-// obtainable tries every path of a procedure and every supplier of every document on it. under
-// lists the procedures that are waiting for this result.
+// obtainable reports whether an applicant can get the result of a procedure. It tries every path, and every procedure
+// that supplies a document on that path. The under parameter lists the procedures that are waiting for this result.
 func (c catalogue) obtainable(name string, under []string) bool {
 	d := c[name]
 	if d == nil {

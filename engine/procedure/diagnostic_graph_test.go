@@ -262,7 +262,8 @@ func TestCompileRejectsChildrenThatOpenTheirParent(t *testing.T) {
 	}
 	for opens, want := range map[string]string{
 		"house-permit": "C34 states.consult.opens.fire [consultation]", // through middle
-		"middle":       "",                                             // a circle of others is their fault
+		// a cycle among other procedures is not reported here
+		"middle":       "",
 		"consultation": "",
 	} {
 		if _, diags := Compile(permit(), nested(opens)); brief(diags) != want {

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// diagnosticCase is a mutation of permit with exactly the faults that it must cause.
+// diagnosticCase is a change to the definition permit, with exactly the diagnostics that it must cause.
 type diagnosticCase struct {
 	name   string
 	change func(d *Definition)
@@ -33,7 +33,7 @@ func runDiagnostics(t *testing.T, cases []diagnosticCase) {
 	}
 }
 
-// brief lists faults one per line, marking warnings with a W.
+// brief lists diagnostics one per line, and marks warnings with a W.
 func brief(diags []Diagnostic) string {
 	var lines []string
 	for _, f := range diags {

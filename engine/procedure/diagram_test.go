@@ -61,7 +61,6 @@ func TestDiagramsMatchGoldenFiles(t *testing.T) {
 	}
 }
 
-// The order of the file does not affect a diagram.
 func TestDiagramIgnoresFileOrder(t *testing.T) {
 	m := read(t, "house-construction-permit", same)
 	other := read(t, "house-construction-permit", func(s string) string {

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// A procedure with one desk and one signature, first with a mistake in it.
+// This example compiles a procedure with one desk and one signature. The first attempt has a mistake.
 func ExampleCompile() {
 	twoDays := procedure.BudgetDef{Limits: []procedure.LimitDef{
 		{Limit: sla.Limit{Limit: calendar.Limit{N: 2, Unit: calendar.WorkingDay}}},
@@ -41,7 +41,7 @@ func ExampleCompile() {
 		},
 	}
 
-	// A fault says where the mistake is, and how to correct it.
+	// A diagnostic says where the mistake is, and how to correct it.
 	_, diags := procedure.Compile(definition, nil)
 	for _, diag := range diags {
 		fmt.Println(diag)

@@ -156,7 +156,7 @@ func TestNewChildVersionDoesNotChangeParentHashes(t *testing.T) {
 	}
 }
 
-// sends_back on a move is the same as sends_back on each branch that has a destination.
+// sends_back on a transition is the same as sends_back on each branch that has a destination.
 func TestSendsBackOnTransitionOrBranchesGivesSameHash(t *testing.T) {
 	of, each := permit(), permit()
 	of.transitionDef("draft", "submit").SendsBack = true
@@ -166,7 +166,6 @@ func TestSendsBackOnTransitionOrBranchesGivesSameHash(t *testing.T) {
 	}
 }
 
-// However the file is ordered, the hashes are the same.
 func TestOrderDoesNotChangeTheHashes(t *testing.T) {
 	want := form(permit())
 	rapid.Check(t, func(t *rapid.T) {
@@ -263,7 +262,7 @@ func leaves(v reflect.Value, path string, list []leaf) []leaf {
 			}
 			qualifiesLimit := name == "IsRest" || (name == "Ending" && v.Type() == reflect.TypeFor[calendar.Limit]())
 			if qualifiesLimit && v.FieldByName("Unit").IsZero() {
-				continue // it counts nothing
+				continue // a limit without a unit has nothing to qualify
 			}
 			list = leaves(v.Field(i), path+"."+name, list)
 		}
@@ -280,8 +279,8 @@ func leaves(v reflect.Value, path string, list []leaf) []leaf {
 	return list
 }
 
-// The hashes of a language edition never change: a difference here is a new
-// edition, not a new golden file.
+// The hashes must never change within one edition of the procedure language. If this test fails, do not update the
+// golden file: the change needs a new edition.
 func TestHashesMatchGoldenFile(t *testing.T) {
 	for _, d := range []*Definition{permit(), consultation()} {
 		m, diags := Compile(d, children)

@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// In winding, the first moves of check are a request for a supplement and a way that can only end in a refusal. The
-// names of the events are not in alphabetical order, and the conditional branch of pass comes first. The move sign
-// only chooses an ending.
+// winding is a procedure whose main path is hard to find. The first transitions of the state "check" are a request for
+// a supplement and a path that can only end in a refusal. The names of the events are not in alphabetical order, and
+// the conditional branch of "pass" comes first. The transition "sign" only chooses an ending.
 const winding = `language: 1
 procedure: winding
 version: 1

@@ -34,8 +34,7 @@ func needs(names ...string) []Need {
 	return list
 }
 
-// permit is a definition that uses every key of the language and has no fault:
-// a house-construction permit, shortened.
+// permit returns a valid definition that uses every key of the language. It is a shortened house-construction permit.
 func permit() *Definition {
 	return &Definition{
 		Language: 1, Name: "house-permit", Version: 1, Code: "1.013225",

@@ -73,7 +73,7 @@ func spoil(t *rapid.T, v reflect.Value, odd []string) {
 	}
 }
 
-// Compile repeats neither the faults of the reader nor their consequences.
+// Compile is given the parser's diagnostics. It must report neither those problems again nor their consequences.
 func TestCompileDoesNotRepeatParserDiagnostics(t *testing.T) {
 	for _, c := range []struct {
 		name   string

@@ -98,8 +98,8 @@ func TestDistrictsAreSortedByMissedResultsAndPraisedOnlyWithoutAny(t *testing.T)
 	wantText(t, doc, "shelving 32 8/32", "brisk All 32 on time 32 32/32")
 }
 
-// The office keeps every case for too long. In March it makes 18 of 24 late, and in April 2 of 24, each with an excess
-// of 34 hours. The others are 2 hours over, but on time.
+// The office keeps every case for too long. In March it makes 18 of 24 late, and in April 2 of 24, each with an overrun
+// of 34 hours. The other cases overrun the step by 2 hours, but are on time.
 func TestBottleneckCountsOnlyOverrunOfLateCases(t *testing.T) {
 	c := overviewCity(t)
 	for _, month := range []struct{ monday, slow int }{{2, 18}, {31 + 6, 2}} {
@@ -136,7 +136,8 @@ func TestBottleneckCountsOnlyOverrunOfLateCases(t *testing.T) {
 	}
 }
 
-// The case is late in March, and its summary is of 09:00. The desk has 41 hours of excess then, and 43 at 11:00.
+// The case is late in March, and its summary was written at 09:00. The desk's overrun is 41 hours then, and 43 at
+// 11:00.
 func TestTheMonthsOfABottleneckCountAnOpenCaseAsOfNow(t *testing.T) {
 	c := overviewCity(t)
 	c.OpenNow()
@@ -170,7 +171,8 @@ func TestTimeLostAfterTheDueDateCountsToo(t *testing.T) {
 		t.Errorf("after the result: %s", got)
 	}
 
-	// A report that ends before the office got the case has the same hours, because the case counts on the 9th.
+	// A report that ends before the office got the case has the same hours, because all of a case's time counts on the
+	// day that it missed its due date, the 9th.
 	for unit, want := range map[string]report.Steps{"office": doc.Units[0].Steps, "desk": doc.Units[1].Steps} {
 		units := c.WardReport(report.ReportQuery{From: "2026-03-09", To: "2026-03-09", Unit: unit}).Units
 		if len(units) != 1 || units[0].Steps != want {

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Two permits are received. One is granted the next day, and the other is left until it is overdue.
+// Two applications for a permit are received. One is granted the next day, and the other is left until it is overdue.
 func Example() {
 	ctx := context.Background()
 	eng := must(engine.Open(ctx, engine.Config{

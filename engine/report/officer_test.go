@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Gấm takes two drafts on Monday of week 11, each of which is allowed 4 hours. She submits one after 6. The other
-// misses its due date in week 12, and she lets go of it after 48.
+// Gấm takes two drafts on Monday of week 11, each of which is allowed 4 hours. She submits one after 6 hours. The other
+// misses its due date in week 12, and she gives it up after 48 hours.
 func TestOverrunStaysWithOfficerWhenAssigneeChanges(t *testing.T) {
 	m := newKioskMarket(t)
 	ids := m.fileKiosks(9, 2)

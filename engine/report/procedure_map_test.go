@@ -76,7 +76,8 @@ func (m market) fileKiosks(day, count int) (ids []string) {
 	return ids
 }
 
-// wantMap compares the steps and then the moves of the map of kiosk with some lines, and returns the map.
+// wantMap checks the procedure map of kiosk, and returns it. The lines in want describe the steps first, and then the
+// transitions.
 func (m market) wantMap(period view.Period, want ...string) report.ProcedureMap {
 	m.T.Helper()
 	doc, err := report.For(m.Client).Procedure(m.T.Context(), "kiosk", period)
@@ -159,7 +160,7 @@ func TestProcedureMapSumsStateVisitsAndCountsOpenCasesOnlyToday(t *testing.T) {
 	}
 }
 
-// A case that does not count yet has the day 0, which is also 1 January 1970.
+// A case that belongs to no period yet has the day number 0, which must not be mistaken for 1 January 1970.
 func TestACaseThatDoesNotCountYetIsInNoPastPeriod(t *testing.T) {
 	m := newKioskMarket(t)
 	m.fileKiosks(9, 1)

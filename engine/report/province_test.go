@@ -17,7 +17,8 @@ func addWard(c *City, file, id string) *City {
 	return &ward
 }
 
-// With so many wards, the late cases of a busy one are not read. Its row must still follow every change at once.
+// With this many wards, the overview does not read the late cases of a busy ward. That ward's row must still reflect
+// every change at once.
 func TestLargeProvinceOverviewRowReflectsWardChangesImmediately(t *testing.T) {
 	c := overviewCity(t)
 	for i := range 130 {

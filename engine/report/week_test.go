@@ -148,7 +148,7 @@ func TestAnOfficersRowNeedsTheRightToTheirWorkLog(t *testing.T) {
 	}
 }
 
-// Binh has had the case for 81 hours too long when its fate is decided, and the figures are read a working day later.
+// Binh has overrun the step by 81 hours when each variant's command is sent. The figures are read a working day later.
 func TestPassingOnOrShelvingAnOverdueCaseImprovesNoFigureOfItsOfficer(t *testing.T) {
 	for fate, test := range map[string]struct {
 		cmd   engine.Command

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-// A move that is taken back counts as nobody's work, and makes nobody a holder.
+// A transition that is taken back counts as nobody's work, and makes nobody an assignee.
 func TestTakenBackTransitionCountsAsNobodysWork(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
@@ -123,7 +123,8 @@ func (m market) wantLog(officer, month string, want ...string) report.WorkLog {
 	return log
 }
 
-// wantCharges checks that the excess in the log of an officer is what the accounts of some cases charge to them.
+// wantCharges checks that the total overrun in an officer's work log equals what the time breakdowns of the given cases
+// charge to that officer.
 func (m market) wantCharges(log report.WorkLog, cases ...string) {
 	m.T.Helper()
 	var logged, charged float64

@@ -48,7 +48,7 @@ func (f form) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	// Without a case to refer to, Options describes the opening.
+	// OpeningOptions describes how to open a case, including the fields of the form.
 	offered, err := f.OpeningOptions(r.Context(), opening)
 	if err != nil {
 		http.Error(w, "there is no such form", http.StatusNotFound)
@@ -78,8 +78,8 @@ roles: {one_stop: desk}
 procedures: {permit: {version: 1}}
 `
 
-// A browser gets the form of a procedure, and posts it. The procedure's file declares only "floors". The application
-// and the contact fields are added for it.
+// A browser gets the opening form of a procedure, and posts it. The procedure's file declares only the field "floors".
+// The engine adds the application and the contact fields.
 func Example_form() {
 	ctx := context.Background()
 	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{}), Calendars: procedures.Calendar})

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The properties keep their order, which a map would lose.
+// Decoding into a FormSchema keeps the properties in their original order, which a map would lose.
 func ExampleFormSchema() {
 	const text = `{"type": "object", "properties": {
 		"street": {"title": "Street", "type": "string"},

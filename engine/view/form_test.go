@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// everyKeyword is not in alphabetical order, so that a map would show.
+// everyKeyword is not in alphabetical order, so that a test fails if the fields pass through a map.
 var everyKeyword = view.Form{
 	{Name: "plate", Title: "Plate", Help: "Like AB-12.", Type: "string", Required: true, MinLength: 5, MaxLength: 8, Pattern: "^(?:[A-Z]+-[0-9]+)$"},
 	{Name: "weight", Title: "Weight", Type: "number", Min: "0", Max: "7.5"},

@@ -18,7 +18,7 @@ import (
 	shipped "github.com/motcua/motcua/procedures"
 )
 
-// applicantTransitions returns the moves of a procedure that an applicant can make, including the opening.
+// applicantTransitions returns the transitions of a procedure that an applicant can make, including the opening.
 func applicantTransitions(m *procedure.Machine) []*procedure.Transition {
 	transitions := []*procedure.Transition{m.Open}
 	for _, state := range m.States {
@@ -52,7 +52,7 @@ func TestEveryOfferCanRecordAnIncompleteApplication(t *testing.T) {
 	}
 }
 
-// An applicant's word never settles a payment: they hand in a proof, which the next step can reject.
+// An applicant cannot confirm their own payment. They submit a proof, which the next step can reject.
 func TestAnOfficerChecksEveryProofOfPayment(t *testing.T) {
 	const paymentDue = 6 // the national status
 	for _, m := range machines(t) {
@@ -71,8 +71,8 @@ func TestAnOfficerChecksEveryProofOfPayment(t *testing.T) {
 	}
 }
 
-// Each offer is filed with every answer to each of its questions, and then accepted. The dates must differ only for
-// the fields that are marked as the applicant's, and do so for those listed here.
+// Each procedure that applicants can open is filed with different values in each field of its form, and then accepted.
+// The due dates may differ only for fields that are marked as the applicant's, and must differ for those in want.
 func TestAnApplicantMovesTheDueDateOnlyWithTheirOwnFields(t *testing.T) {
 	testenv.NeedFull(t)
 

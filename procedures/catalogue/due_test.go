@@ -67,7 +67,7 @@ func day(t *testing.T, s string) time.Time {
 	return at
 }
 
-// dueOf plays a case and returns the last due that one of its limits got.
+// dueOf plays a case as a scenario, and returns the last due date that the timer named limit got.
 func dueOf(t *testing.T, name, facts string, course []string, limit string) time.Time {
 	t.Helper()
 	dir := t.TempDir()
@@ -121,7 +121,7 @@ func dueOf(t *testing.T, name, facts string, course []string, limit string) time
 	return at
 }
 
-// people act out a procedure, making up the inputs that its moves need.
+// people writes the scenario commands of a procedure, and makes up the inputs that its transitions need.
 type people struct {
 	*procedure.Definition
 	district *organisation.File // nil: every role has a unit and an officer of its name
@@ -140,7 +140,8 @@ func newPeople(t *testing.T, name string) *people {
 	return &people{Definition: d}
 }
 
-// splitFacts keeps from an applicant's opening the facts that only the desk may give, when it accepts the case.
+// splitFacts divides the inputs of a case between its opening and its acceptance. If an applicant opens the case, the
+// fields that only the office may fill in go to the acceptance.
 func (p *people) splitFacts(facts string) (atOpening, atAcceptance string) {
 	for fact := range strings.FieldsSeq(facts) {
 		isOfDesk := slices.ContainsFunc(p.Data, func(f procedure.Field) bool {
@@ -155,8 +156,8 @@ func (p *people) splitFacts(facts string) (atOpening, atAcceptance string) {
 	return strings.TrimSpace(atOpening), strings.TrimSpace(atAcceptance)
 }
 
-// transition returns the last state in the file that offers an event. If a paper can be requested
-// both at the desk and later, that is the later one.
+// transition returns the transition for an event, and the owner of its state. If several states offer the event, it
+// uses the last one in the file.
 func (p *people) transition(t *testing.T, event string) (owner string, transition *procedure.TransitionDef) {
 	t.Helper()
 	for _, s := range p.States {
@@ -172,7 +173,8 @@ func (p *people) transition(t *testing.T, event string) (owner string, transitio
 	return owner, transition
 }
 
-// does returns the scenario command by which an entitled person makes a move.
+// does returns the scenario command by which an authorised person makes a transition. It makes up the required inputs
+// that said does not give.
 func (p *people) does(event, owner string, m *procedure.TransitionDef, said string) string {
 	who := owner
 	if len(m.By) > 0 && m.By[0] != procedure.ByAssignee {

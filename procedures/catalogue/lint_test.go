@@ -66,7 +66,7 @@ func TestCatalogueIsSound(t *testing.T) {
 	}
 }
 
-// Every move that needs a number refuses values below 1: nobody gets -3 copies.
+// Every transition that needs a number refuses values below 1: nobody gets -3 copies.
 func TestNumberFieldsRefuseValuesBelowOne(t *testing.T) {
 	for _, m := range machines(t) {
 		transitions := []*procedure.Transition{m.Open}

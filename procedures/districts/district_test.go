@@ -96,8 +96,7 @@ func holders(f *organisation.File, unit, role string) []string {
 	return list
 }
 
-// Every sample district can run every procedure: each role that holds a case
-// is held by somebody in every unit bound to it.
+// Each role that owns a step must have an officer in every unit that is bound to the role.
 func TestEverySampleDistrictCanRunEveryProcedure(t *testing.T) {
 	files, all := samples(t)
 	for name, f := range files {
@@ -125,7 +124,8 @@ func TestEverySampleDistrictCanRunEveryProcedure(t *testing.T) {
 	}
 }
 
-// No ward has in its own file the offices that audit or administer another.
+// Every sample district binds the roles auditor and administrator to the city's offices, and to no unit of another
+// ward.
 func TestWardsDelegateOnlyToTheCity(t *testing.T) {
 	files, _ := samples(t)
 	for name, f := range files {

@@ -40,7 +40,8 @@ Bước 3|Ký phiếu cung cấp|Giám đốc Văn phòng Đăng ký đất đai
 |Tổng thời gian||3 ngày làm việc
 `
 
-// landDistricts are a province, its land office and, with a name and its classes, a ward. Vân administers them all.
+// The district files of a province, its land office and a ward. The ward's file is a template for its name and its
+// classes. Vân administers all three.
 const (
 	landProvince = `language: 1
 district: tinh
@@ -77,8 +78,8 @@ roles:
 `
 )
 
-// A province's officer imports a decision as it was published, and a remote ward issues a certificate under it with
-// the land office. Nobody writes a procedure's file, and no page runs a script.
+// A provincial officer imports a published decision. A remote ward then issues a certificate under that decision,
+// together with the land office. Nobody writes a procedure file by hand, and JavaScript is disabled.
 func TestProcedureImportedFromWordFileIssuesCertificate(t *testing.T) {
 	b := browsertest.Start(t)
 	b.Scripts(false)

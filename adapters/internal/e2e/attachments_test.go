@@ -30,7 +30,8 @@ func TestServersShareAttachmentsThroughBucket(t *testing.T) {
 	}
 }
 
-// serversShareAttachments hands a paper in through two servers, and then audits, backs up, restores and erases it.
+// serversShareAttachments uploads a document through two servers that share their attachment storage. It then audits,
+// backs up, restores and erases the document.
 func serversShareAttachments(t *testing.T, place string) {
 	t.Setenv("MOTCUA_DB", pgtest.Start(t))
 	t.Setenv("MOTCUA_ATTACHMENTS", place)
@@ -105,7 +106,7 @@ func wantOutput(t *testing.T, status int, text string, args ...string) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	c := exec.CommandContext(ctx, program(t), append(args, "--lang", "en")...)
-	out, _ := c.CombinedOutput() // the status tells
+	out, _ := c.CombinedOutput() // the exit status is checked below
 	if c.ProcessState.ExitCode() != status || !strings.Contains(string(out), text) {
 		t.Fatalf("%v: want exit %d and %q, got %v: %s", args, status, text, c.ProcessState, out)
 	}

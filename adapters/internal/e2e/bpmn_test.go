@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// The diagram of every shipped procedure is accepted by the tools of others.
+// The test covers the diagram of every shipped procedure.
 func TestBPMNDiagramsOpenInThirdPartyTools(t *testing.T) {
 	testenv.NeedFull(t)
 	browsertest.FromNPM(t, "bpmn-moddle", "package.json") // skips the test before anything is drawn
@@ -33,7 +33,8 @@ func TestBPMNDiagramsOpenInThirdPartyTools(t *testing.T) {
 		files = append(files, file)
 	}
 
-	// In this file a flow leads nowhere, and a lane has an attribute that BPMN does not know.
+	// Make a broken file, which the tools must reject. A flow in it leads nowhere, and a lane has an attribute that
+	// BPMN does not define.
 	first, err := os.ReadFile(files[0])
 	must(t, err)
 	planted := filepath.Join(t.TempDir(), "planted.bpmn")
@@ -80,7 +81,7 @@ func checkViewer(t *testing.T, files []string, planted string) {
 	}
 }
 
-// quote returns a text as a string of JavaScript.
+// quote returns text as a JavaScript string literal.
 func quote(t *testing.T, text []byte) []byte {
 	quoted, err := json.Marshal(string(text))
 	if err != nil {

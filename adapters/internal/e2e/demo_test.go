@@ -42,7 +42,8 @@ func TestDemoInABrowserShowsOverdueCaseAndEachRole(t *testing.T) {
 	}
 }
 
-// On a screen of 1366 by 768, the pages answer their questions without scrolling, and with few controls.
+// testDemoMeasures checks that the demo's pages show their main facts without scrolling on a screen of 1366 by 768, and
+// that they have few controls.
 func testDemoMeasures(t *testing.T, site string, lang i18n.Lang, story []string) {
 	b := browsertest.Start(t)
 	atMost := func(what string, got, limit int) {
@@ -100,7 +101,7 @@ func testDemoMeasures(t *testing.T, site string, lang i18n.Lang, story []string)
 	atMost("sheets of the printed week", b.Print("demo-week-"+string(lang)), 1)
 }
 
-// Each button of the first screen works by keyboard and without JavaScript.
+// testDemoRoles checks that each button of the first screen works by keyboard and without JavaScript.
 func testDemoRoles(t *testing.T, site string) {
 	b := browsertest.Start(t)
 	b.Scripts(false)
@@ -153,7 +154,8 @@ func testDemoRoles(t *testing.T, site string) {
 	b.Expect("View as:")
 }
 
-// Standard error has the progress, and neither settings nor log records, however many pages were opened.
+// testDemoOutput checks that standard error has only progress messages, and neither settings nor log records, however
+// many pages were opened.
 func testDemoOutput(t *testing.T, log string) {
 	got, err := os.ReadFile(log)
 	must(t, err)

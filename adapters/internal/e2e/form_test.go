@@ -74,7 +74,7 @@ func nodeModules(t *testing.T, names ...string) (folder string) {
 	return folder
 }
 
-// A trial is a schema with inputs, and the keys that the engine has refused in each.
+// A trial holds the JSON Schema of a form, some inputs, and the keys that the engine refused in each input.
 type trial struct {
 	Schema  json.RawMessage  `json:"schema"`
 	Inputs  []map[string]any `json:"inputs"`
@@ -82,8 +82,8 @@ type trial struct {
 	refused [][]string
 }
 
-// disagreements returns the inputs in which Ajv finds other bad keys than the engine. The test fails if Ajv's strict
-// mode rejects a schema.
+// disagreements returns the inputs for which the JSON Schema validator Ajv rejects different keys than the engine did.
+// It fails the test if Ajv's strict mode rejects a schema.
 func disagreements(t *testing.T, trials ...trial) (found []string) {
 	t.Helper()
 	question, err := json.Marshal(trials)
@@ -106,7 +106,8 @@ func disagreements(t *testing.T, trials ...trial) (found []string) {
 	return found
 }
 
-// samples returns values of a field's type. They know nothing of its limits, but lie on both sides of those in testdata.
+// samples returns test values for a field's type. It ignores the field's constraints, but the values lie on both sides
+// of the limits used in testdata.
 func samples(field *procedure.Field) (values []any) {
 	switch field.Type {
 	case procedure.Integer, procedure.Money:
@@ -131,15 +132,15 @@ func samples(field *procedure.Field) (values []any) {
 	}
 
 	values = []any{"none", "Lê", "Huệ", "Nguyễn Ý", "Nguyễn An", "29A", "x29A", "nonesuch", "😀😀😀😀😀", strings.Repeat("ệ", 4000), strings.Repeat("e", 4001)}
-	// The engine also looks for a mistyped telephone number or a second line there, which no schema says.
+	// In the phone field the engine also rejects a mistyped number or a second line, which the schema does not express.
 	if field.Name != procedure.Phone {
 		values = append(values, "29A\n", "a\rb", "\u00a0ab")
 	}
 	return values
 }
 
-// generate returns a correctly typed input for an opening. Most of its keys are those of the form, but it may have any
-// field of the procedure. It has no blank value, which the engine takes as absent, unless the key is required.
+// generate returns a random, correctly typed input for opening a case. Most keys come from the form, but any field of
+// the procedure may occur. Only required keys get blank values, because the engine treats a blank value as absent.
 func generate(random *rand.Rand, machine *procedure.Machine, form view.Form, upload string) map[string]any {
 	input := map[string]any{}
 	sloppiness := random.IntN(4) // at 0 the input is usually accepted
@@ -176,8 +177,8 @@ func generate(random *rand.Rand, machine *procedure.Machine, form view.Form, upl
 	return input
 }
 
-// tryOpenings sends generated openings, and returns them with a case that was opened. ok is false if the actor may not
-// open such a case.
+// tryOpenings tries to open count cases with random inputs. It returns the inputs with their refusals, and one of the
+// cases that were opened. ok is false if the actor may not open such a case.
 func tryOpenings(t *testing.T, ward *engine.Client, name, actor string, count int) (tried trial, opened string, ok bool) {
 	t.Helper()
 	opening := engine.Opening{Procedure: name, Command: engine.Command{Actor: actor}}
@@ -239,7 +240,7 @@ func TestJSONSchemaValidatorAndEngineRejectSameFields(t *testing.T) {
 				online++
 			}
 
-			// The forms of moves and of built-in commands must compile too.
+			// The schemas of the forms for transitions and built-in commands must compile too.
 			options, err := ward.Options(t.Context(), opened, engine.Command{})
 			must(t, err)
 			for _, option := range options.Options {
@@ -289,7 +290,7 @@ func TestSchemaComparisonDetectsInjectedDifference(t *testing.T) {
 	}
 }
 
-// rendererPage shows the guide's component. Its verb stands for a token.
+// rendererPage is a script that renders the React component from the HTTP guide. The %s is replaced with an API token.
 const rendererPage = `
 import { createRoot } from "react-dom/client";
 import { Opening } from "./Opening.jsx";
@@ -362,7 +363,7 @@ func TestFormRenderedFromSchemaIsAcceptedByEngine(t *testing.T) {
 		t.Errorf("the renderer has answered %s questions by itself", count)
 	}
 
-	// Only the engine knows that a name of blanks is none.
+	// A name that consists of spaces passes the schema, and only the engine rejects it.
 	fill("Trader", "    ")
 	fill("Tables", "4")
 	b.Click("No")

@@ -28,7 +28,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// The environment of a process that is killed.
+// The environment variables that configure the child process, which the test kills.
 const (
 	crashDB    = "MOTCUA_CRASH_DB"
 	crashStore = "MOTCUA_CRASH_STORE" // "sqlite" or "postgres"
@@ -109,7 +109,8 @@ func notificationNode(db string) error {
 		return err
 	}
 
-	// The clock must run. A round that finds the lease held by another round is repeated only after that lease.
+	// The clock must advance. If another round of sending holds the lease, this node tries again only after that lease
+	// has expired.
 	began := time.Now()
 	e, err := engine.Open(ctx, engine.Config{
 		Store: s, Poll: 20 * time.Millisecond, Lease: 200 * time.Millisecond,
@@ -123,8 +124,8 @@ func notificationNode(db string) error {
 	return e.Run(ctx)
 }
 
-// Results become ready while no node runs. Then the mail server is down, and nodes are killed as they send.
-// Every applicant is told, and a repeat has the same Message-ID.
+// Results become ready while no node is running. Then the mail server goes down, and nodes are killed while they send.
+// Every applicant must be notified, and a duplicate message must have the same Message-ID.
 func TestNotificationsSurviveKill9(t *testing.T) {
 	testenv.NeedFull(t)
 	t.Run("sqlite", func(t *testing.T) { killNotifyingNodes(t, "sqlite", filepath.Join(t.TempDir(), "crash.db")) })
@@ -164,7 +165,7 @@ func killNotifyingNodes(t *testing.T, kind, db string) {
 
 	server.Stop()
 	for i := range kills {
-		start := fmt.Sprint(crashClock, "=", 60+i, "m") // after the pause that the process before has left
+		start := fmt.Sprint(crashClock, "=", 60+i, "m") // later than the retry delay that the previous process set
 		cmd := exec.CommandContext(ctx, os.Args[0])
 		cmd.Env = append(os.Environ(), crashStore+"="+kind, crashDB+"="+db, crashSMTP+"="+server.URL, start)
 		cmd.Stderr = os.Stderr
@@ -195,7 +196,7 @@ func killNotifyingNodes(t *testing.T, kind, db string) {
 		t.Errorf("%d applicants got %d messages", len(ids), all)
 	}
 
-	for range 200 { // until the lease on the rounds has been taken more often than the log is long
+	for range 200 { // until the senders' lease has been taken more often than the log has entries
 		now = now.Add(6 * time.Minute)
 		must(t, e.RunOnce(ctx))
 	}

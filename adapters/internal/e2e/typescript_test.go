@@ -30,7 +30,8 @@ type step struct {
 // endOfStep separates the output of one step from that of the next.
 const endOfStep = "\n-- end of step --\n"
 
-// plantedTypeErrors fail the check of types unless it rejects each of them.
+// plantedTypeErrors is TypeScript code with deliberate type errors. Type checking fails unless the generated types
+// reject each of them.
 const plantedTypeErrors = `
 export function planted(c: components["schemas"]["CaseDetail"]) {
   // @ts-expect-error: no such outcome
@@ -53,8 +54,8 @@ export function plantedInPortal(c: components["schemas"]["ApplicantCase"]) {
 }
 `
 
-// The TypeScript section of the HTTP guide is followed as it stands: a client is generated from the
-// server's description, its code is type-checked, and a page of another origin moves a case in a browser.
+// The test follows the TypeScript section of the HTTP guide. It generates a client from the server's OpenAPI
+// description and type-checks the code. A page from another origin then makes a transition in a browser.
 func TestTypeScriptGuideWorksAsWritten(t *testing.T) {
 	browsertest.Chromium(t)
 	var modules string
@@ -138,7 +139,7 @@ func TestTypeScriptGuideWorksAsWritten(t *testing.T) {
 	await("output:not(:empty)")
 	b.Expect("PP-1234567 is now with Development management")
 
-	// The same page under another name is another origin, which the server was not told of.
+	// Under another host name the same page has another origin, which the server does not allow.
 	b.Open(strings.Replace(origin.URL, "127.0.0.1", "localhost", 1))
 	b.Eval(`void (window.failure = new Promise((done) => onunhandledrejection = (event) => done(event.reason)))`)
 	b.Type("Token", alice)
@@ -148,7 +149,7 @@ func TestTypeScriptGuideWorksAsWritten(t *testing.T) {
 	}
 }
 
-// stepsOf returns the blocks of commands in a guide, each with the block marked text that follows it.
+// stepsOf returns the shell blocks of a guide. If a "text" block follows a shell block, it is the expected output.
 func stepsOf(guide string) (steps []step) {
 	followsCommands := false
 	for _, block := range fencedBlock.FindAllStringSubmatch(guide, -1) {
@@ -183,7 +184,7 @@ func guideShell(t *testing.T, script string) *exec.Cmd {
 	return shell
 }
 
-// shows reports whether a line of a guide stands in some line of the output, however it is spaced.
+// shows reports whether output contains a line from a guide. Runs of spaces match each other, and … matches any text.
 func shows(output, line string) bool {
 	pattern := regexp.QuoteMeta(strings.Join(strings.Fields(line), " "))
 	return regexp.MustCompile(strings.NewReplacer(" ", " +", "…", ".*").Replace(pattern)).MatchString(output)

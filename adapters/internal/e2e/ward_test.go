@@ -26,16 +26,17 @@ STT	Họ và tên	Chức vụ	Đơn vị
 6	Hồ Minh Tâm	Tư pháp - hộ tịch	
 `
 
-// wardStory is a ward's first week. The administrator sits at the server, and all others at one other desk.
+// wardStory holds the state of a test that plays through a ward's first week. The administrator uses a browser on the
+// server's machine, and all other officers share a second browser.
 type wardStory struct {
 	*testing.T
 	started     map[string]string
 	admin, desk *browsertest.Browser
 	invitations map[string]string // by login
-	paperwork   string            // the path of one that stays open
+	paperwork   string            // the URL path of a case that stays open
 }
 
-// Everything that a ward must do to start and to keep going is done in the browser, without scripts.
+// JavaScript is disabled throughout.
 func TestWardCanBeSetUpAndOperatedEntirelyInBrowser(t *testing.T) {
 	t.Setenv(envClockShift, clockShift.String())
 	w := &wardStory{T: t, admin: browsertest.Start(t), started: startServer(t, "--https", "127.0.0.1:0"), invitations: map[string]string{}}
@@ -220,7 +221,7 @@ func (w *wardStory) publish() {
 	w.admin.Expect("Đã ghi cho 1 địa phương")
 }
 
-// administer makes a change. answers are pairs of labels and values.
+// administer makes a change on the administration page at path. The answers are pairs of a label and a value.
 func (w *wardStory) administer(path string, answers ...string) {
 	w.Helper()
 	w.admin.Open(w.started["url"] + path)
@@ -232,7 +233,7 @@ func (w *wardStory) administer(path string, answers ...string) {
 	w.admin.Expect("Đã ghi thay đổi")
 }
 
-// takeSlips reads the invitations on the administrator's page.
+// takeSlips saves the invitation links on the administrator's current page in w.invitations.
 func (w *wardStory) takeSlips() {
 	slips := w.admin.Eval(`[...document.querySelectorAll(".invitation")]
 		.map((s) => s.querySelectorAll("dd")[1].innerText + " " + s.querySelector(".code code").innerText)`)
@@ -259,7 +260,7 @@ func (w *wardStory) signIn(login string) {
 	w.desk.Submit("Đăng nhập")
 }
 
-// headline returns the headline of the open dossier, which says when it is due.
+// headline returns the text that says when the case at w.paperwork is due.
 func (w *wardStory) headline() string {
 	w.desk.Open(w.started["https_url"] + w.paperwork)
 	return w.desk.Eval(`document.querySelector(".facts > :last-child").innerText`)

@@ -84,7 +84,7 @@ func TestANewProvinceRegistersABirth(t *testing.T) {
 	desk.Expect("Trần Bảo An", "Trả giấy khai sinh")
 }
 
-// inspectInBothLanguages leaves the page in Vietnamese.
+// inspectInBothLanguages inspects the current page in English and then in Vietnamese, and leaves it in Vietnamese.
 func (p *provinceStory) inspectInBothLanguages(name string) {
 	for _, lang := range []string{"en", "vi"} {
 		p.Open(p.Eval(fmt.Sprintf(`((to) => (to.searchParams.set("lang", %q), to.href))(new URL(location))`, lang)))

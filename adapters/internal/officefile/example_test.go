@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/officefile"
 )
 
-// Many systems export a web page and name it .xls.
+// Many systems export an HTML table in a file named .xls. This example reads such a file.
 func Example() {
 	exported := []byte(`<table>
 		<tr><th>Step</th><th>Time limit</th></tr>

@@ -90,7 +90,7 @@ func asXML(rows [][]string) string {
 	return xmlStart + markupOf(rows, "ss:Row", "<ss:Cell><ss:Data>", "</ss:Data></ss:Cell>") + xmlEnd
 }
 
-// asXLSX starts a new sheet after every five rows.
+// asXLSX returns the rows as an .xlsx file, with a new sheet after every five rows.
 func asXLSX(t rapid.TB, rows [][]string) string {
 	file := excelize.NewFile()
 	defer file.Close()
@@ -206,7 +206,6 @@ func TestReadParsesExcel97Workbook(t *testing.T) {
 	}
 }
 
-// Any file gives a result or a readable error.
 func TestHostileFilesYieldResultOrReadableError(t *testing.T) {
 	testenv.NeedFull(t)
 	const row = "<row><c><v>1</v></c></row>"

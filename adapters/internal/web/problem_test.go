@@ -48,7 +48,6 @@ func TestClassifyMapsErrorsToCodeAndHTTPStatus(t *testing.T) {
 	}
 }
 
-// Every refusal code has its own status and title.
 func TestEveryRefusalCodeHasHTTPStatusAndTitle(t *testing.T) {
 	f, err := parser.ParseFile(token.NewFileSet(), "../../../engine/casefile/refusal.go", nil, 0)
 	if err != nil {

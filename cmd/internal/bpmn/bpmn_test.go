@@ -9,8 +9,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// TestDiagramOfEveryShippedProcedureHasValidGeometry checks the geometry of every shipped procedure. Package adapters/internal/e2e shows the same diagrams
-// to the tools of others.
+// Package adapters/internal/e2e also checks these diagrams with third-party tools.
 func TestDiagramOfEveryShippedProcedureHasValidGeometry(t *testing.T) {
 	for i, name := range procedures.Names() {
 		b, _ := procedures.Load(name)

@@ -110,7 +110,6 @@ func TestSimulatedCitiesPassAuditAndProduceEveryEntryKind(t *testing.T) {
 	}
 }
 
-// The simulation works with a procedure that does not ship.
 func TestSimulationRunsCustomProcedure(t *testing.T) {
 	const text = `
 language: 1

@@ -2,7 +2,8 @@ package city
 
 import "testing"
 
-// Doubt about a unit's share does not cast doubt on its idleness.
+// If a unit was certainly idle, the merged label is certain too, even if the unit's share of the overdue time is
+// ambiguous.
 func TestMergeDelaysKeepsIdlenessCertainDespiteAmbiguousShare(t *testing.T) {
 	part := func(indicator, ambiguous string) Label {
 		return Label{Case: "a", Indicator: indicator, Units: []string{"desk"}, Ambiguous: ambiguous}

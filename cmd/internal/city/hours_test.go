@@ -107,7 +107,7 @@ func chargesOfCases(t *testing.T, operator *engine.Client, period view.Period) m
 		must(t, err)
 		for _, row := range detail.Breakdown.Steps {
 			for _, charge := range row.Charges {
-				if charge.Party.Request == nil { // a request counts charged in that request's own time breakdown
+				if charge.Party.Request == nil { // a child request's charges are counted in its own time breakdown
 					charges[partyOf(charge.Party)] += charge.Seconds
 				}
 			}

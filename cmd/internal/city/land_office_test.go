@@ -51,7 +51,8 @@ func TestACaseBouncesBetweenAWardAndTheLandOffice(t *testing.T) {
 	})
 }
 
-// The office is open from 08:00 to 12:00 and from 13:00 to 17:00. It has 12 hours to check, and 4 to approve.
+// testPictureOfTheLandCase checks the timeline of the case that bounced. The land office is open from 08:00 to 12:00
+// and from 13:00 to 17:00. It has 12 hours to check, and 4 to approve.
 func testPictureOfTheLandCase(t *testing.T, bounced *view.CaseDetail) {
 	picture := bounced.Timeline
 	local := func(at time.Time) string { return bounced.Calendar.Local(at).Format("Mon 15:04") }

@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-// A live city has a loop to show, and goes on after a visitor has stopped a ward's procedures.
 func TestLiveCityHasLoopAndContinuesAfterVisitorStopsProcedures(t *testing.T) {
 	files, err := city.SampleDistricts(1)
 	if err != nil {
@@ -31,7 +30,8 @@ func TestLiveCityHasLoopAndContinuesAfterVisitorStopsProcedures(t *testing.T) {
 		stopped = 0
 		d, err := ward.District(ctx)
 		for _, p := range d.Procedures {
-			if _, err := admin.For(ward).Adopt(ctx, admin.Adoption{Procedure: p.Procedure, Withdraw: true}); err == nil { // others open some
+			// fails for a procedure that another one opens
+			if _, err := admin.For(ward).Adopt(ctx, admin.Adoption{Procedure: p.Procedure, Withdraw: true}); err == nil {
 				stopped++
 			}
 		}

@@ -92,7 +92,7 @@ func TestReportFromCasesOfPeriodEqualsReportFromWholeLog(t *testing.T) {
 		compare(query)
 	}
 
-	// The server has been off for months, so that timers are due which are in no summary.
+	// Simulate a server that has been off for months, so that some due timers are not yet in any summary.
 	must(t, st.Advance(ctx, town.End().AddDate(0, 3, 0)))
 	compare(report.ReportQuery{From: "2027-01-01", To: "2027-01-31"})
 	compare(report.ReportQuery{From: "2027-04-01"})
@@ -119,7 +119,7 @@ func enterLetterLate(t *testing.T, office *engine.Client) {
 	}
 }
 
-// migrateLetters moves the open letters to a version with a shorter limit.
+// migrateLetters migrates the open letters to a version with a shorter time limit.
 func migrateLetters(t *testing.T, office *engine.Client) {
 	text, err := city.World("loose-letter")
 	must(t, err)

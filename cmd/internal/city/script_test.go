@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// A script means to overrun a timer, which no longer runs by the time that the case is taken on.
+// The script wants to wait until a timer expires, but that timer has already stopped.
 func TestAScriptGivesUpIfItsTimerHasStopped(t *testing.T) {
 	stopped := sla.Timer{Name: "legal", Due: Start.Add(time.Hour), Active: false}
 	p := &process{}

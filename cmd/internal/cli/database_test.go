@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// A password in an address is printed nowhere.
 func TestRedactRemovesPasswords(t *testing.T) {
 	for where, want := range map[string]string{
 		"city.db":                                "city.db",

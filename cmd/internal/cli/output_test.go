@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// put writes a whole file, or only half of it.
+// put writes text with WriteFile. If whole is false, the write function fails after writing, to simulate an
+// interruption.
 func put(t *testing.T, name, text string, whole bool) {
 	t.Helper()
 	var failure error

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// configured runs a verb with the flags of a server.
+// configured runs a command that has a server's flags, with the given settings file, environment and arguments.
 func configured(t *testing.T, file string, env map[string]string, args ...string) (string, error) {
 	t.Helper()
 	name := filepath.Join(t.TempDir(), "motcua.yaml")
@@ -69,7 +69,6 @@ func TestSettingsFollowPrecedenceAndListTheirSource(t *testing.T) {
 	}
 }
 
-// All faults in the settings are reported at once.
 func TestSettingsReportAllErrorsAtOnce(t *testing.T) {
 	_, err := configured(t, "lisen: 127.0.0.1:1\ndemo: perhaps\npublic-url:\n", map[string]string{"NO_DOOR": "1"})
 	if err == nil ||

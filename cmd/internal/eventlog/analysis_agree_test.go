@@ -21,7 +21,7 @@ import (
 
 func init() { testenv.FixProperties(20) }
 
-// failer is a test, or one round of rapid's.
+// failer is the part of testing.T that rapid.T also implements.
 type failer interface {
 	Helper()
 	Fatal(args ...any)
@@ -30,7 +30,7 @@ type failer interface {
 
 func itoa(n int) string { return strconv.Itoa(n) }
 
-// extra are figures beyond those that are agreed on.
+// extra lists the JSON keys that are not compared with the reference implementation.
 var extra = []string{"log", "events_outside_cases", "events_outside_calendar", "events_left_out"}
 
 // analyse reads a log and returns its figures as decoded JSON.
@@ -39,7 +39,7 @@ func analyse(t failer, r io.Reader, name string, o nOptions) object {
 	return analyseAll(t, r, name, o)[0]
 }
 
-// analyseAll reads a log once, for figures of several kinds.
+// analyseAll reads a log once, and returns its figures for each of the options.
 func analyseAll(t failer, r io.Reader, name string, all ...nOptions) []object {
 	t.Helper()
 	var only []string
@@ -108,8 +108,8 @@ func decode(t failer, b []byte) object {
 	return o
 }
 
-// differ compares figures with those of the second computation, which sums in
-// another order: the last digits may differ.
+// differ compares figures with those of the reference implementation, and returns a diff or "". The last digits of
+// numbers may differ, because the two implementations add in different orders.
 func differ(t failer, want, got object) string {
 	b, err := json.Marshal(want)
 	if err != nil {
@@ -119,11 +119,10 @@ func differ(t failer, want, got object) string {
 	if near(want, got) {
 		return ""
 	}
-	return cmp.Diff(want, got) // which is slow where much is equal
+	return cmp.Diff(want, got) // only now, because Diff is slow on large, mostly equal values
 }
 
-// near says whether two values of JSON are the same, numbers but for their
-// last digits.
+// near reports whether two decoded JSON values are equal, ignoring the last digits of numbers.
 func near(a, b any) bool {
 	switch a := a.(type) {
 	case object:
@@ -156,8 +155,8 @@ func sharedLog(t testing.TB, name string) []byte {
 	return b
 }
 
-// Every figure of the public logs, in every perspective, agrees with the second
-// computation. The largest log would only add time; TestSampleLogsGiveKnownFigures covers it.
+// The test compares every figure of the public logs, by each kind of unit. It omits the largest log to save time;
+// TestSampleLogsGiveKnownFigures covers that log.
 func TestSampleLogFiguresMatchReferenceImplementation(t *testing.T) {
 	for file, units := range map[string][]string{
 		"wabo_receipt.xes.gz":             {"org:group", "org:resource", "concept:name"},
@@ -210,7 +209,7 @@ func TestSampleLogsGiveKnownFigures(t *testing.T) {
 	}
 }
 
-// word draws what a log may write.
+// word returns a generator that picks one of the words.
 func word(words ...string) *rapid.Generator[string] { return rapid.SampledFrom(words) }
 
 var (
@@ -233,7 +232,7 @@ func attribute(t *rapid.T, b *strings.Builder, tag, key string, value *rapid.Gen
 	}
 }
 
-// Random logs with every irregularity that the definitions cover agree too.
+// The random logs have every irregularity that the definitions of the figures cover.
 func TestRandomLogFiguresMatchReferenceImplementation(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var b strings.Builder

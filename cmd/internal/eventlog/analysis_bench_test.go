@@ -26,8 +26,7 @@ var halfMillion = sync.OnceValue(func() []byte {
 	return b.Bytes()
 })
 
-// count reads a log into the figures of offices and persons, working time
-// included.
+// count analyses a log by office and by person, including working time.
 func count(t testing.TB, r io.Reader) *eventlog.Analysis {
 	cal, err := procedures.Calendar("weekdays")
 	if err != nil {
@@ -59,8 +58,8 @@ func BenchmarkFigures(b *testing.B) {
 	b.ReportMetric(float64(events)/b.Elapsed().Seconds(), "events/s")
 }
 
-// Memory does not grow with the log, but for one number a case and one or two
-// a visit: no more than this for an event of a log that is ten times as long.
+// The analysis keeps only one number for each case, and one or two for each visit. The test compares two logs, one ten
+// times as long as the other, and allows 40 bytes for each additional event.
 func TestAnalysisMemoryIsBounded(t *testing.T) {
 	testenv.NeedFull(t)
 	held := func(cases int) int64 {

@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// The detectors that read our own journals find a ping-pong in just those cases in
-// which the figures count a window A-B-A, and cite events that prove it.
+// The detectors, which are also used on motcua's journals, must find ping-pong in exactly the cases in which the
+// figures count a sequence A-B-A. The events cited as evidence must show that sequence.
 func TestFindingsAgreeWithFigures(t *testing.T) {
 	cal, err := procedures.Calendar("weekdays")
 	if err != nil {
@@ -58,7 +58,6 @@ func TestFindingsAgreeWithFigures(t *testing.T) {
 	})
 }
 
-// Whatever the detector, the events that a finding cites show it without any of the others.
 func TestEvidenceEventsAloneReproduceFinding(t *testing.T) {
 	cal, err := procedures.Calendar("weekdays")
 	if err != nil {
@@ -104,7 +103,7 @@ func TestEvidenceEventsAloneReproduceFinding(t *testing.T) {
 				seen[f.Indicator] = true
 			}
 		})
-		if len(seen) < least && testenv.Full { // the everyday run draws too few cases to demand this
+		if len(seen) < least && testenv.Full { // a short run draws too few cases for this check
 			t.Errorf("of %s, only %v were found", name, seen)
 		}
 	}

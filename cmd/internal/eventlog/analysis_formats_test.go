@@ -36,8 +36,7 @@ func asCSV(log nLog, columns []string) *bytes.Buffer {
 	return &b
 }
 
-// asOCEL writes a log as events that each concern one case, and the office
-// that was at work as an object, too.
+// asOCEL converts a log to OCEL. Each event refers to two objects: its case, and the office that did the work.
 func asOCEL(t *testing.T, log nLog, unit string) *bytes.Buffer {
 	var events, objects []any
 	offices := map[string]bool{}

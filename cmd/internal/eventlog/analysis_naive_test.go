@@ -12,9 +12,9 @@ import (
 	"time"
 )
 
-// A second computation of every figure, from the words of the definitions: the
-// whole log in memory by encoding/xml, every case a list of names, everything
-// counted by looking at all pairs. It shares no code with the first.
+// This file is a reference implementation of every figure, written directly from the definitions. It loads the whole
+// log with encoding/xml, treats each case as a list of names, and counts by brute force. It shares no code with the
+// real analysis. The prefix n stands for "naive".
 
 type nAttr struct {
 	Key   string  `xml:"key,attr"`
@@ -23,7 +23,7 @@ type nAttr struct {
 
 type nEvent struct {
 	Attrs []nAttr `xml:",any"`
-	at    *int64  // read once: it is asked for often
+	at    *int64  // the event's time, parsed once because it is used often
 }
 
 type nTrace struct {
@@ -53,7 +53,7 @@ func naiveRead(r io.Reader, packed bool) (log nLog, err error) {
 	return log, nil
 }
 
-// keep drops the attributes of events that nobody asks for.
+// keep removes all attributes of events except those with the given keys.
 func (log nLog) keep(keys []string) {
 	for _, t := range log.Traces {
 		for i := range t.Events {
@@ -100,13 +100,12 @@ type nOptions struct {
 	byFile  bool
 	units   []string
 	repeats string
-	objects string // type of the objects that are the cases of OCEL
+	objects string // in OCEL, the type of the objects that are cases
 }
 
 var nMissing = []string{"", "-", "EMPTY", "UNKNOWN", "MISSING", "NA", "NaN", "nan", "?"}
 
-// nOrder sorts by choosing the earliest block that is left: a timed event and
-// the untimed ones behind it.
+// nOrder sorts events by time, with a selection sort. An event without a time stays behind the event that precedes it.
 func nOrder(events []nEvent) []nEvent {
 	type block struct {
 		at     *int64
@@ -249,7 +248,8 @@ func naiveFigures(log nLog, o nOptions) object {
 	}
 }
 
-// nListed makes rows of counts by names that are joined by NUL.
+// nListed converts counts to JSON rows, with the largest count first. Each key of counts has the values of the fields,
+// joined by NUL.
 func nListed(counts map[string]int, fields ...string) []any {
 	var keys []string
 	for k := range counts {
@@ -273,8 +273,8 @@ func nListed(counts map[string]int, fields ...string) []any {
 	return rows
 }
 
-// nSummary finds each quantile by trying the values in turn. They are
-// microseconds, told in units of so many.
+// nSummary returns the count, minimum, maximum, mean and quantiles of durations in microseconds. The results other than
+// the count are divided by unit.
 func nSummary(values []int64, unit float64) object {
 	out := object{"n": len(values)}
 	if len(values) == 0 {

@@ -11,7 +11,8 @@ type nVisit struct {
 	at   *int64
 }
 
-// nSequences are the sequences of visits of a case.
+// nSequences returns the sequences of visits to units in a case, and the numbers of events with and without a unit.
+// There are several sequences only if missing is "break".
 func nSequences(events []nEvent, key, missing string) (sequences [][]nVisit, with, without int) {
 	sequences = [][]nVisit{nil}
 	for _, e := range events {

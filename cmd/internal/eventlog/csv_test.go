@@ -77,7 +77,7 @@ func TestCSVKeepsCellsAsTheyAre(t *testing.T) {
 // Where numbers have a comma, as in Viet Nam, spreadsheets write semicolons.
 func TestCSVReaderAcceptsSpreadsheetSeparators(t *testing.T) {
 	for _, doc := range []string{
-		"case:concept:name;a,b\n", // a comma is a comma
+		"case:concept:name;a,b\n", // an unquoted comma in the heading is the separator
 		"case:concept:name;\"a,b\"\n1;x,y\n",
 		"case:concept:name\ta;b\n1\tx,y\n",
 	} {
@@ -140,7 +140,6 @@ func TestHostileCSVIsRefused(t *testing.T) {
 	}
 }
 
-// Only the wanted columns are buffered, and equal cells only once.
 func TestCSVReaderBuffersOnlyRequestedColumnsAndInternsCells(t *testing.T) {
 	const rows = 100_000
 	in := &repeat{head: "case:concept:name,a,b,c\n", unit: "12,the same text,some other text that nobody wants,and more of it\n", n: rows}
@@ -163,7 +162,6 @@ func TestCSVReaderBuffersOnlyRequestedColumnsAndInternsCells(t *testing.T) {
 	runtime.KeepAlive(s)
 }
 
-// However the rows of cases are mixed, each case comes out as it is.
 func TestInterleavedCSVRowsAreGroupedByCase(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		ids := rapid.SliceOfN(rapid.SampledFrom([]string{"", "1", "NA", "a\n,\"", "é"}), 0, 40).Draw(t, "ids")
@@ -202,7 +200,6 @@ func TestInterleavedCSVRowsAreGroupedByCase(t *testing.T) {
 	})
 }
 
-// A name is the same in composed and in decomposed Unicode.
 func TestDecomposedUnicodeNamesAreNormalised(t *testing.T) {
 	text := "case,activity,time," + norm.NFD.String("Đơn vị") + "\r\n" +
 		"1,a,2026-03-02 09:00," + norm.NFD.String("Một cửa") + "\r\n" +

@@ -61,8 +61,8 @@ func list(to []string, attrs []Attribute) []string {
 	return to
 }
 
-// byStdlib lists the same with encoding/xml: trace attributes first, then
-// those of its events.
+// byStdlib parses a document with encoding/xml, and returns its attributes in the format of list. The attributes of
+// each trace come before those of its events.
 func byStdlib(doc []byte) ([]string, error) {
 	d := xml.NewDecoder(bytes.NewReader(bytes.TrimPrefix(doc, []byte("\xef\xbb\xbf"))))
 	var all, traceOwn, events []string
@@ -94,8 +94,8 @@ func byStdlib(doc []byte) ([]string, error) {
 	}
 }
 
-// attribute says whether the element at the end of path is an attribute of a
-// trace or an event: each step below must be a kind, or values in a list.
+// attribute reports, in ok, whether the XML element at the end of path is an attribute of a trace or an event. That
+// requires every element below the trace or event to be an attribute, or the <values> of a list.
 func attribute(path []string, e xml.StartElement) (line string, inEvent, ok bool) {
 	if len(path) < 3 || path[1] != "trace" {
 		return "", false, false
@@ -130,8 +130,7 @@ func attribute(path []string, e xml.StartElement) (line string, inEvent, ok bool
 	return e.Name.Local + " " + key + "=" + value, inEvent, true
 }
 
-// FuzzMapping: whatever the bytes, a mapping file is read or refused with a
-// *MappingError in both languages.
+// FuzzMapping checks that any mapping file is either parsed, or refused with a *MappingError in both languages.
 func FuzzMapping(f *testing.F) {
 	f.Add([]byte(full))
 	f.Add([]byte("mapping: 1\nunits: {a: [b, c], d: {from: e}}\n"))

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-// repeat gives unit n times, without holding it.
+// repeat is a reader that yields head and then n copies of unit, without holding the copies in memory.
 type repeat struct {
 	head, unit string
 	n          int

@@ -51,7 +51,6 @@ func TestInstantParsesValidTimestampsAndRejectsOthers(t *testing.T) {
 	}
 }
 
-// Any instant, written with any offset, parses to that instant.
 func TestInstantRoundTripsWithAnyOffset(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		zone := time.FixedZone("", 60*rapid.IntRange(-1439, 1439).Draw(t, "minutes"))

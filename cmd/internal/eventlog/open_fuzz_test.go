@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// FuzzCSV: whatever the bytes, the reader ends with an answer or an *Error,
-// and gives every row of the file in exactly one case.
+// FuzzCSV checks that any input gives a result or an *Error, and that every row of an accepted file is in exactly one
+// case.
 func FuzzCSV(f *testing.F) {
 	f.Add([]byte("case:concept:name,a\n1,x\n2,\"y\nz\"\n1,\n"))
 	f.Add([]byte("\xef\xbb\xbfcase:concept:name\r\n\"\"\r\n"))
@@ -57,7 +57,7 @@ func FuzzCSV(f *testing.F) {
 	})
 }
 
-// FuzzOCEL: whatever the bytes, the reader ends with an answer or an *Error.
+// FuzzOCEL checks that any input gives a result or an *Error.
 func FuzzOCEL(f *testing.F) {
 	f.Add([]byte(ocelDoc))
 	f.Add([]byte(`{"ocel:events":{}}`))

@@ -22,7 +22,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Each step of the licence has a unit of its own with one officer, so all of a step's excess is theirs.
+// licenceFiles describes a ward in which each step of the licence has its own unit with one officer. A step's whole
+// overrun is therefore that officer's.
 var licenceFiles = fstest.MapFS{
 	"ward.yaml": {Data: []byte(`language: 1
 district: ward
@@ -58,7 +59,7 @@ func isOfficeHour(at time.Time) bool {
 	return !isWeekend && at.Hour() >= 8 && at.Hour() < 17 && at.Hour() != 12
 }
 
-// runLicences receives and moves licences at random office hours between two instants.
+// runLicences opens licence cases and makes their transitions, at random office hours between two instants.
 func runLicences(t *testing.T, eng *engine.Engine, from, until time.Time) {
 	ctx := t.Context()
 	random := rand.New(rand.NewPCG(7, 7))
@@ -191,7 +192,7 @@ func figuresFromLog(traces [][]loggedStep, firstMonday, now time.Time) map[strin
 		}
 
 		for i, step := range steps {
-			if !end.After(due) || step.state == "done" { // only the excess of a late case counts
+			if !end.After(due) || step.state == "done" { // only the overrun of a late case counts
 				continue
 			}
 			left := now
@@ -269,7 +270,7 @@ func TestTheOverviewEqualsACountOfTheExportedLog(t *testing.T) {
 		t.Fatalf("the cases show too little: %v", want)
 	}
 
-	// The units of the weeks are added up from journals, and those of the year from stored totals.
+	// The units' figures are added up from the journals for a range of weeks, but come from stored totals for a year.
 	for _, query := range []report.OverviewQuery{{Period: "2026-W10..2026-W15"}, {Period: "2026"}} {
 		doc, err := report.For(eng.Operator()).Overview(ctx, query)
 		check(err)

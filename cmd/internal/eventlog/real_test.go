@@ -7,8 +7,8 @@ import (
 
 // The numbers below were counted by others, see the README beside the logs.
 
-// chain is the sequence of units of a case: in order of time, missing ones
-// skipped, neighbours that are equal made one.
+// chain returns the units of a case in order of time. It skips events without a unit, and merges consecutive events of
+// the same unit.
 func chain(trace *Trace, key string) []string {
 	slices.SortStableFunc(trace.Events, func(a, b Event) int {
 		return timeOf(a.Attrs, "time:timestamp").Compare(timeOf(b.Attrs, "time:timestamp"))
@@ -23,7 +23,7 @@ func chain(trace *Trace, key string) []string {
 	return units
 }
 
-// counts are what a sequence of units shows, over all cases.
+// counts holds the statistics of the sequences of units, over all cases. A window is a sequence A-B-A.
 type counts struct{ handovers, returning, windowed, windows, longest int }
 
 func (n *counts) add(units []string) {

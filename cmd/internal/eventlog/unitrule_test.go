@@ -77,7 +77,6 @@ func TestInvalidUnitRulesAreRejected(t *testing.T) {
 	}
 }
 
-// The examples of event-logs.md parse.
 func TestMappingExamplesInGuideParse(t *testing.T) {
 	b, err := os.ReadFile("../../motcua/docs/reference/event-logs.md")
 	if err != nil {

@@ -23,7 +23,7 @@ const ocel = `{"eventTypes": [{"name": "x", "attributes": [{"name": "n", "type":
 "events": [{"id": "1", "type": "x", "time": "2020-01-01T00:00:00Z", "attributes": [{"name": "n", "value": "1"}], "relationships": [{"objectId": "k", "qualifier": ""}]}],
 "objects": [{"id": "k", "type": "c", "attributes": [{"name": "d", "value": "2020-01-01T00:00:00Z", "time": "1970-01-01T00:00:00Z"}], "relationships": []}]}`
 
-// One fault is planted in a good log, and must be noticed.
+// Each test case injects one error into a valid log.
 func TestValidationDetectsInjectedLogErrors(t *testing.T) {
 	for _, c := range []struct {
 		judge func([]byte) error

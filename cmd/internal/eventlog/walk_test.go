@@ -82,8 +82,7 @@ func alternates(visits []unit) bool {
 	return true
 }
 
-// The walk, fed one event at a time and case after case, agrees with the
-// quadratic reading of each whole case.
+// One Walk is reused for several cases, and is fed one event at a time. It must agree with naiveWalkStats on each case.
 func TestWalkMatchesNaiveImplementation(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var w eventlog.Walk
@@ -110,7 +109,7 @@ func TestWalkMatchesNaiveImplementation(t *testing.T) {
 
 func TestWalkReportsHandoversAndPingPongPerVisit(t *testing.T) {
 	var w eventlog.Walk
-	w.Enter(3) // of a case before
+	w.Enter(3) // left over from an earlier case
 	w.Begin()
 	var got []eventlog.StateVisit
 	for _, u := range []unit{0, 0, 1, 0, 1, 2, 0} {

@@ -27,12 +27,12 @@ var awkwardText = rapid.Custom(func(t *rapid.T) string {
 	return strings.Join(rapid.SliceOfN(rapid.OneOf(odd, rapid.String()), 0, 4).Draw(t, "text"), "")
 })
 
-// instants are as a log writes them.
+// instants generates timestamps in the format of a log.
 var instants = rapid.Custom(func(t *rapid.T) string {
 	return time.UnixMicro(rapid.Int64Range(0, 4e15).Draw(t, "at")).UTC().Format(time.RFC3339Nano)
 })
 
-// attributes draws some of different keys, flat ones if asked for.
+// attributes generates up to four attributes with distinct keys. If flat is set, they have no children.
 func attributes(t *rapid.T, flat bool) []Attribute {
 	var attrs []Attribute
 	for i := range rapid.IntRange(0, 4).Draw(t, "attributes") {
@@ -62,7 +62,7 @@ func attributes(t *rapid.T, flat bool) []Attribute {
 	return attrs
 }
 
-// traces draws a log.
+// traces generates the traces of a random log.
 func traces(t *rapid.T, flat bool) []*Trace {
 	var all []*Trace
 	for c := range rapid.IntRange(0, 4).Draw(t, "cases") {
@@ -132,7 +132,7 @@ func TestWrittenXESIsReadBack(t *testing.T) {
 	})
 }
 
-// spool is a temporary file that is gone with its test.
+// spool returns a temporary file that is removed when the test ends.
 func spool(t testing.TB) *os.File {
 	f, err := os.CreateTemp(t.TempDir(), "")
 	if err != nil {
@@ -152,7 +152,7 @@ func empty(t interface{ Fatal(...any) }, f *os.File) *os.File {
 	return f
 }
 
-// Likewise in OCEL, where every value is text and objects are named.
+// OCEL differs from XES in that every value is text, and that events refer to objects.
 func TestWrittenOCELIsReadBack(t *testing.T) {
 	f := spool(t)
 	rapid.Check(t, func(t *rapid.T) {
@@ -202,7 +202,7 @@ func TestWrittenOCELIsReadBack(t *testing.T) {
 // composed compares texts in NFC, as the readers return them.
 var composed = cmp.Comparer(func(a, b string) bool { return norm.NFC.String(a) == norm.NFC.String(b) })
 
-// asOCEL is how the attributes of an event come back.
+// asOCEL returns the attributes that an event is expected to have after a round trip through OCEL.
 func asOCEL(id string, attrs []Attribute) []Attribute {
 	attrs = representable(attrs, func(rune) bool { return true })
 	for i := range attrs {
@@ -260,7 +260,6 @@ func TestWritersRejectIncompleteTraces(t *testing.T) {
 	}
 }
 
-// Nothing of a case is kept once it is written.
 func TestWritersRetainNoMemoryOfWrittenCases(t *testing.T) {
 	f := spool(t)
 	for name, write := range map[string]func() func(*Trace) error{

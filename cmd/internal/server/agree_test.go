@@ -34,7 +34,8 @@ import (
 
 func init() { testenv.FixProperties(20) }
 
-// permit has a guard, a bounded move, a return, a separation of duties, and a move of the applicant's.
+// permit is a procedure with a guard, a transition that may be made only a limited number of times, a return, a
+// separation of duties, and a transition that the applicant makes.
 const permit = `language: 1
 procedure: permit
 version: 1
@@ -223,7 +224,7 @@ type openingBody struct {
 	formBody
 }
 
-// commandBody is the request that moves a case.
+// commandBody is the request that sends a command to a case.
 type commandBody struct {
 	Event string `json:"event"`
 	formBody
@@ -246,14 +247,14 @@ func (w *town) now() time.Time {
 	return now
 }
 
-// wait lets time pass, in which moves become final and limits run out.
+// wait advances the clock, so that transitions can no longer be taken back or time limits expire.
 func (w *town) wait(t *rapid.T) {
 	w.check(w.engine.Advance(t.Context(), w.now().Add(rapid.SampledFrom([]time.Duration{11 * time.Minute, 72 * time.Hour}).Draw(t, "time"))))
 	w.signIn()
 }
 
-// try makes one of the moves that a case lists for somebody, through either door. It must be
-// accepted exactly if it was called possible.
+// try attempts one of the transitions that a case lists for a random user, through the page or the API. It must be
+// accepted if and only if it was listed as possible.
 func (w *town) try(t *rapid.T) {
 	reader, path := rapid.SampledFrom(slices.Concat(workers, workers, seeAll, seeNone[:1])).Draw(t, "actor"), w.pick(t)
 	c := decode[view.CaseDetail](w, w.send(reader, "/api/v1"+path, nil))
@@ -267,8 +268,9 @@ func (w *town) try(t *rapid.T) {
 	option := rapid.SampledFrom(next).Draw(t, "move")
 	command, form := w.fill(t, &option)
 	form.Set("etag", c.ETag)
-	// What a correction replaces decides whether it must wait for another. The next unit decides which officers can be named.
-	// The period of a ruling decides who may make it. The office to ask decides whether a date is needed.
+	// Whether some commands are possible depends on their input. A correction may have to wait for another that
+	// replaces the same value. The next unit determines which officers can be named. The period of a ruling determines
+	// who may make it. The office that is asked determines whether a date is needed.
 	dependsOnInput := journal.IsCorrection(option.Event) || option.Event == engine.Rule ||
 		journal.ManagesRequest(option.Event) || (command.Input[engine.KeyUnit] != "" && command.Input[engine.KeyOfficer] != "")
 	if option.Possible && dependsOnInput {
@@ -286,7 +288,7 @@ func (w *town) try(t *rapid.T) {
 	w.counts[fmt.Sprintf("%s possible: %t", option.Event, option.Possible)]++
 }
 
-// fill fills in the form of a move, for the API and for the page.
+// fill fills in the form of a transition, and returns it both as an API request and as the values of a page's form.
 func (w *town) fill(t *rapid.T, option *view.Option) (commandBody, url.Values) {
 	command, form := commandBody{Event: option.Event, formBody: formBody{Input: map[string]string{}}}, url.Values{"do": {option.Event}}
 	if option.For != nil {
@@ -331,7 +333,7 @@ func (w *town) pick(t *rapid.T) (path string) {
 	return "/cases/" + rapid.SampledFrom(w.cases).Draw(t, "case")
 }
 
-// compare asks both doors the same questions as one reader.
+// compare makes the same queries through the pages and the API, as one random user, and compares the responses.
 func (w *town) compare(t *rapid.T) {
 	reader, path := rapid.SampledFrom(readers).Draw(t, "reader"), w.pick(t)
 	for _, route := range []struct{ page, api string }{
@@ -373,8 +375,8 @@ func (w *town) compare(t *rapid.T) {
 	}
 }
 
-// addUndoneValues appends to the API's response about a case the values of each move that was undone. The page lists
-// them in the journal, and the API gives them in the case as it stood after that move.
+// addUndoneValues appends the values of each undone transition to the API's response about a case. The page lists those
+// values in the history, whereas the API shows them only in the case as it was just after that transition.
 func (w *town) addUndoneValues(reader, path string, api *httptest.ResponseRecorder) {
 	if api.Code != http.StatusOK {
 		return
@@ -416,7 +418,7 @@ func (w *town) checkListsHide(reader string) {
 	}
 }
 
-// compareTransitions checks that the page and the options offer what the case calls possible.
+// compareTransitions checks that the page and the options route offer the transitions that the case lists as possible.
 func (w *town) compareTransitions(reader, path string, next []view.Option) {
 	possible := func(options []view.Option) (events []string) {
 		for _, o := range options {
@@ -438,8 +440,7 @@ func (w *town) compareTransitions(reader, path string, next []view.Option) {
 	}
 }
 
-// Whoever asks, page and API show the same personal values and offer the same moves. A move that
-// is called possible is accepted, and one that is called impossible is refused.
+// The test also checks that a transition is accepted if and only if it is listed as possible.
 func TestPageAndAPIShowSameValuesAndTransitions(t *testing.T) {
 	counts := map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {

@@ -113,7 +113,7 @@ func TestExpiringTokenRaisesAlertInLogMetricsAndPage(t *testing.T) {
 	must(t, eng.Advance(ctx, start.Add(75*day)))
 	wantShownTo("15 days before the end")
 	issue("south", 90*day)  // replaces the first
-	issue("south", 5*day/2) // is meant to expire
+	issue("south", 5*day/2) // a short-lived token, which is meant to expire
 	must(t, eng.Advance(ctx, start.Add(77*day)))
 	wantShownTo("13 days before the end", "city", "north")
 	must(t, eng.Advance(ctx, start.Add(91*day)))

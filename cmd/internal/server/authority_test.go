@@ -20,7 +20,7 @@ func mustOpenAuthority(t *testing.T, folder, host string, now *time.Time) *autho
 	return a
 }
 
-// verify checks a certificate as a desk does that has installed a root.
+// verify verifies a certificate as a client would that trusts the given root.
 func verify(leaf, issuer, root *x509.Certificate, host string, use x509.ExtKeyUsage, now time.Time) error {
 	o := x509.VerifyOptions{DNSName: host, Roots: x509.NewCertPool(), Intermediates: x509.NewCertPool(), KeyUsages: []x509.ExtKeyUsage{use}, CurrentTime: now}
 	o.Roots.AddCert(root)
@@ -29,7 +29,8 @@ func verify(leaf, issuer, root *x509.Certificate, host string, use x509.ExtKeyUs
 	return err
 }
 
-// A thief has all files of the server. The desks' system may even ignore the limits of a root.
+// The test assumes that an attacker has all the server's files, and that clients ignore the constraints of the root
+// certificate.
 func TestRootCertificateCannotSignForOtherSites(t *testing.T) {
 	now := time.Now()
 	for _, host := range []string{"192.168.1.5", "motcua.ward.example", "fd00::5"} {
@@ -64,7 +65,7 @@ func TestRootCertificateCannotSignForOtherSites(t *testing.T) {
 	}
 }
 
-// Desks install the root once, and it holds for years of running and restarts.
+// Clients install the root certificate once, so it must stay valid through years of renewals and restarts.
 func TestSelfIssuedCertificateIsRenewedUnderSameRoot(t *testing.T) {
 	const host = "192.168.1.5"
 	now, folder := time.Now(), t.TempDir()

@@ -55,7 +55,8 @@ func (n nightly) setUp() nightly {
 	return n
 }
 
-// ensure makes the backup of a day of January 2027, and returns the days and numbers of all files in the folder.
+// ensure makes the backup for a day of January 2027. It returns the names of all backups in the folder, without the
+// prefix "motcua-2027-01-" and the suffix ".db".
 func (n nightly) ensure(day int) (names []string) {
 	n.t.Helper()
 	must(n.t, n.Ensure(n.t.Context(), time.Date(2027, 1, day, 12, 0, 0, 0, time.Local)))
@@ -201,7 +202,7 @@ func TestADatabaseDeletesOnlyItsOwnBackups(t *testing.T) {
 		t.Errorf("the refusal is %v", err)
 	}
 
-	// A rescued database is named instead, unless a backup was made since.
+	// The error names a rescued database instead, unless the backup is newer.
 	db, rescued := filepath.Join(t.TempDir(), "ward.db"), "rescued-1.db"
 	must(t, os.WriteFile(filepath.Join(filepath.Dir(db), rescued), nil, 0o600))
 	for _, age := range []time.Duration{-time.Hour, time.Hour} {

@@ -21,7 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/admin/adminview"
 )
 
-// newCertificate returns a certificate with a name and a life, and its key, as PEM.
+// newCertificate returns a certificate that is valid for the given number of days, and its key, both as PEM.
 func newCertificate(t *testing.T, name string, days int) (certificate, key []byte) {
 	public, private, err := ed25519.GenerateKey(nil)
 	must(t, err)

@@ -25,7 +25,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// After a jump every door says what the server saw, and an administrator confirms the clock on a page.
+// After the system clock jumps, both the pages and the API report the jump. An administrator then confirms the clock on
+// a page.
 func TestClockJumpIsReportedUntilAdministratorConfirmsClock(t *testing.T) {
 	check := func(err error) {
 		t.Helper()

@@ -102,8 +102,8 @@ func TestConnectionWithUnreadResponseIsEvictedForAnother(t *testing.T) {
 	}
 }
 
-// A megabyte is worth 256 seconds, but keeps its sender ahead for only five. So after a pause of four seconds it is a
-// newcomer who makes room for the next, and after six the sender.
+// Sending a megabyte would earn 256 seconds of protection from eviction, but the credit is capped at five. So after a
+// pause of four seconds a newer connection is evicted, and after six seconds the sender.
 func TestUploadThatStallsLosesProtectionFromEviction(t *testing.T) {
 	for pause, wantDisplaced := range map[time.Duration]bool{4 * time.Second: false, 6 * time.Second: true} {
 		synctest.Test(t, func(t *testing.T) {

@@ -136,7 +136,8 @@ func TestMetricsReflectServerActivity(t *testing.T) {
 		}
 	}
 	awaitMetric(t, manage, "motcua_commit_duration_seconds_count", 4, lots)
-	must(t, st.Advance(t.Context(), time.Date(2026, 11, 16, 2, 1, 0, 0, time.UTC))) // summaries wait for a pause
+	// summaries are written only after a delay
+	must(t, st.Advance(t.Context(), time.Date(2026, 11, 16, 2, 1, 0, 0, time.UTC)))
 	awaitMetric(t, manage, "motcua_cases_open", 2, 2)
 	awaitMetric(t, manage, "motcua_cases_overdue", 0, 0)
 	awaitDue(t, manage)

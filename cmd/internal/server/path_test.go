@@ -49,7 +49,6 @@ func openWard(t *testing.T, config engine.Config) *engine.Engine {
 // reference matches every attribute that holds a path, whatever its name, and the files of a style sheet.
 var reference = regexp.MustCompile(`([\w-]+)="([/?][^"]*)"|(url)\(([^)#]+)\)`)
 
-// Under a path, nothing that a browser or a program is told leads out of it.
 func TestServerUnderPathPrefixKeepsAllLinksInsidePrefix(t *testing.T) {
 	const site = "https://province.example/wards/motcua"
 	eng := openWard(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})})
@@ -104,7 +103,7 @@ func TestServerUnderPathPrefixKeepsAllLinksInsidePrefix(t *testing.T) {
 			to, err := page.Parse(html.UnescapeString(m[2] + m[4]))
 			must(t, err)
 			switch to.Fragment = ""; m[1] + m[3] {
-			case "value": // of a field, which comes back to the server
+			case "value": // the value of a form field, not a link
 			case "href", "src", "url":
 				crawl(to)
 			default:

@@ -52,7 +52,6 @@ func get(t *testing.T, url string) (int, string) {
 	return r.StatusCode, string(b)
 }
 
-// A server that is stopping still answers the running requests.
 func TestShutdownCompletesRunningRequests(t *testing.T) {
 	asked, answer := make(chan struct{}), make(chan struct{})
 	url, stop, ended, _ := serving(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -81,7 +80,6 @@ func TestShutdownCompletesRunningRequests(t *testing.T) {
 	}
 }
 
-// Readiness follows the state of the store.
 func TestReadinessFollowsStoreHealth(t *testing.T) {
 	url, _, _, st := serving(t, http.NotFoundHandler())
 	if code, _ := get(t, url+"//other.example/healthz"); code != 404 {

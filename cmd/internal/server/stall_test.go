@@ -115,8 +115,8 @@ func (s *stalled) wantRefusal() {
 	}
 }
 
-// wantAlert scrapes the server as Prometheus would. It wants promtool to fire one alert within a minute, and the log,
-// the page and /readyz to name its cause.
+// wantAlert scrapes the server's metrics as Prometheus would, and checks that promtool fires one alert within a minute.
+// The log, the page and /readyz must name its cause.
 func (s *stalled) wantAlert(what, cause string, staysReady bool) {
 	s.Helper()
 	series, values, began := regexp.MustCompile(`(?m)^`+regexp.QuoteMeta(gauge(what))+` (\S+)$`), "", time.Now()
@@ -162,7 +162,7 @@ tests:
 	s.log.await(s.T, cause)
 }
 
-// wantRecovery wants the repeated opening to make one case, and the alerts about writes to end.
+// wantRecovery checks that retrying the opening creates exactly one case, and that the alerts about writes end.
 func (s *stalled) wantRecovery() {
 	s.Helper()
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {
@@ -217,8 +217,8 @@ func TestStallOfLockedWardRaisesAlertAndRecovers(t *testing.T) {
 	s.wantRecovery()
 }
 
-// The empty files of the journal and of large items become /dev/full, on which the kernel refuses every write as it
-// does on a full disk.
+// The test replaces the empty files of the journal and of large items with /dev/full, on which every write fails as on
+// a full disk.
 func TestStallOfFullDiskRaisesAlertAndRecovers(t *testing.T) {
 	s := startStalled(t)
 	files := make([]string, 2)

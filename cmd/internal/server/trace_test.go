@@ -19,7 +19,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Whatever shows a personal value leaves the same line in the log, on a page or in the API.
+// The pages and the API must write the same log line.
 func TestEveryAccessToPersonalValuesIsLogged(t *testing.T) {
 	ctx := t.Context()
 	check := func(err error) {

@@ -4,12 +4,13 @@ import (
 	"slices"
 )
 
-// action is something that happens to the town.
+// action is a kind of step in a simulation script, such as opening a case or restarting the server.
 type action struct {
 	name string
 	// weight says how often it is drawn, compared with the other actions of a run.
 	weight int
-	// draw returns the arguments of a step that makes sense now. It may only read. It returns false if there is none.
+	// draw chooses random arguments for a step that makes sense in the current state. It must not modify the world. It
+	// returns false if no such step exists.
 	draw func(w *world, d dice, s step) (step, bool)
 	// play carries a step out. It must tolerate a step that no longer makes sense.
 	play func(w *world, s step)
@@ -18,7 +19,7 @@ type action struct {
 // actions are all that a script can contain. testdata/operations.txt says which operations each of them stands for.
 var actions []action
 
-func init() { // a paired run plays actions, so they cannot initialise the variable
+func init() { // set here to avoid an initialisation cycle: a paired run plays actions
 	actions = []action{
 		// case_actions_test.go
 		{"open", 6, drawOpening, (*world).open},
@@ -98,15 +99,16 @@ func findAction(name string) *action {
 // always draws a step without arguments.
 func always(_ *world, _ dice, s step) (step, bool) { return s, true }
 
-// swarm is the part of the product that one run exercises. Features meet more often in a run that leaves the others out.
+// swarm is the random subset of features that one run exercises (swarm testing). Leaving the other features out makes
+// the chosen ones interact more often.
 type swarm struct {
 	actions    []*action // each as often as its weight says
 	procedures []string
 	edits      []string
 }
 
-// drawSwarm enables each action with the same chance, which differs between runs, and favours some of them. Every run
-// opens cases, moves them and lets time pass.
+// drawSwarm chooses the features of a run. It enables each action with the same probability, which differs between
+// runs, and gives some actions more weight. Every run opens cases, makes transitions and lets time pass.
 func drawSwarm(d dice) (s swarm) {
 	chance := pick(d, 2, 3, 5)
 	for i, a := range actions {

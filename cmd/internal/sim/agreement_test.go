@@ -11,8 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// agreement: a command is accepted exactly if its option was called possible. Whoever asks, page and API show the
-// same personal values and offer the same moves, and no list shows a value that the cases themselves hide.
+// agreement is the invariant that the pages, the API and the engine agree. A command is accepted if and only if its
+// option was listed as possible. For every user, the page and the API show the same personal values and offer the same
+// transitions. No list shows a value that the case itself hides.
 type agreement struct{}
 
 var offerPattern = regexp.MustCompile(`(?:name="do" value="|[?;]do=)([\w.]+)`)
@@ -38,8 +39,8 @@ func valuesIn(text string) []string {
 	return filter(matches(markerPattern, text), func(marker string) bool { return !isName(marker) })
 }
 
-// undoneValues returns the personal values that the API shows somebody in a case as of each move that was undone. The
-// page of the case lists them in its journal.
+// undoneValues returns the personal values that the API shows to a user in a case as it was just after each undone
+// transition. The page of the case lists those values in its history.
 func undoneValues(w *world, by string, c *view.CaseDetail) []string {
 	var text string
 	for _, e := range c.History {

@@ -30,16 +30,17 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// soundAudit: whatever honest people do passes the audit, against the seals that the witness has taken, once the auditor
-// has accepted the restores. After any one stored cell is changed, either no figure, list or history changes, or the
-// audit fails. Only what the auditor's guide lists as not proved is exempt.
+// soundAudit is the invariant that the audit accepts honest work and detects tampering. An honest run passes the audit
+// against the witness's checkpoints, once the auditor has accepted the restores. After any one stored cell is changed,
+// either the audit fails, or no figure, list or history changes. Only what the auditor's guide lists as not proved is
+// exempt.
 type soundAudit struct{}
 
 func (*soundAudit) afterStep(*world) {}
 
 func (*soundAudit) atEnd(w *world) {
 	if w.takeCheckpoints(w.step()); len(w.cases) == 0 {
-		return // an audit of nothing is no success
+		return // an audit of an empty database does not pass
 	}
 	attachments, err := newApp(w.database()).Attachments(w.database())
 	w.check(err)
@@ -124,9 +125,9 @@ func (f *forgery) run(w *world, accepted []string) {
 		if c.undo(); shown != nil && honest == nil {
 			honest = w.everythingShown(address)
 		}
-		// Law 5 lets an overview of several districts count an open case as of its stored summary. These columns can have
-		// the case counted afresh. Its counts of cases, and the overview of each single district, must stay the same
-		// even then.
+		// Law 5 lets an overview of several districts count an open case as of its stored summary. Changing these
+		// columns can make the overview recompute the case instead, so that overview is exempt. Its counts of cases,
+		// and the overview of each single district, must still stay the same.
 		isCursor := strings.HasPrefix(column, "reader.")
 		if isCursor || column == "summary.edition" || column == "summary.again_at" {
 			delete(shown, "the overview")

@@ -16,7 +16,7 @@ type openingBody struct {
 	formBody
 }
 
-// commandBody is the request that moves a case.
+// commandBody is the request that sends a command to a case.
 type commandBody struct {
 	Event string `json:"event"`
 	formBody

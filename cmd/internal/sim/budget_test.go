@@ -8,8 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// budget: a case that has met every due date has no excess in a step of its own, unless a stated time, a correction
-// or a new calendar has changed its past. A wait for requests is checked in those requests.
+// budget is the invariant that a case that has met every due date has no overrun in its own steps. A case is exempt if
+// a stated time, a correction or a new calendar has changed its past. A wait for requests to other offices is checked
+// in those requests.
 type budget struct{}
 
 func (*budget) afterStep(w *world) {

@@ -25,10 +25,10 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// maxCases is how many cases a run opens. With few of them, steps meet in the same case.
+// maxCases is how many cases a run opens. It is small, so that many steps affect the same case.
 const maxCases = 3
 
-// The built-in events, by the action that sends them. Every other event belongs to the action "move".
+// The built-in events, grouped by the action that sends them. Every other event belongs to the action "transition".
 var (
 	routingEvents = []string{engine.Claim, engine.Release, engine.Assign, engine.Forward, engine.Note, engine.Exclude, engine.Admit}
 	leadingEvents = []string{engine.Remind, engine.AskExplanation, engine.Explain, engine.AnswerFinding, engine.AcceptAnswer, engine.ReturnAnswer, engine.Rule}
@@ -143,7 +143,8 @@ func (w *world) commandID() string {
 	return fmt.Sprint("step-", w.index+1, "-", w.draws["command"])
 }
 
-// mark returns a new personal value for a field of a write.
+// mark returns a new marker for a field of a write, and records it in the write. A marker is a unique personal value
+// that the invariants can search for.
 func (w *world) mark(wr *write, field string) string {
 	if wr.markers == nil {
 		wr.markers = map[string]string{}
@@ -202,7 +203,8 @@ func argumentFor(f *view.FormField) string {
 	return f.Name
 }
 
-// value returns what to enter in a field. A stated time is given as the time before the latest that is allowed.
+// value returns the value to enter in a field. For a stated time, the step gives a duration, which is subtracted from
+// the latest time allowed.
 func (w *world) value(wr *write, f *view.FormField, given string) string {
 	switch {
 	case f.Name == engine.KeyStated:
@@ -299,7 +301,8 @@ func concerned(district *view.District, c *view.CaseDetail) (names []string) {
 	return names
 }
 
-// drawOption finds an officer and an option of theirs in a case that keep accepts.
+// drawOption chooses an officer, and one of that officer's options in a case. Only options for which keep returns true
+// are considered.
 func (w *world) drawOption(d dice, s step, label string, keep func(*view.Option) bool) (step, bool) {
 	c := w.cases[label]
 	if c == nil {
@@ -378,7 +381,8 @@ func (w *world) command(s step) {
 	}
 }
 
-// prepareCommand reads a case as the sender, and fills in the form of an event. It returns nil if the case does not list it.
+// prepareCommand reads a case as the step's sender, and fills in the form of the step's event. It returns nil if the
+// case does not list that event.
 func (w *world) prepareCommand(s step) *write {
 	wr := &write{request: request{by: s.get("by"), method: http.MethodPost}, step: s, label: s.get("case"), seen: w.cases[s.get("case")]}
 	if wr.seen == nil {
@@ -415,7 +419,7 @@ func (w *world) prepareCommand(s step) *write {
 	return wr
 }
 
-// saveDraft saves the form of a move on its page.
+// saveDraft saves the form of a transition as a draft, through its page.
 func (w *world) saveDraft(s step) {
 	if wr := w.prepareCommand(step("draft via=page") + s[len("draft"):]); wr != nil {
 		wr.body.(url.Values).Set("draft", "yes")
@@ -510,7 +514,8 @@ func drawAnswer(w *world, d dice, s step) (step, bool) {
 // extractOf is the right answer to the task of a survey.
 func extractOf(c *view.CaseDetail) string { return "extract of plot " + c.Values["plot"] }
 
-// answer makes a program do a task over HTTP. With bare, it does not say which task it answers.
+// answer has a program complete a task over HTTP. If the step has the argument "bare", the request has no If-Match
+// header.
 func (w *world) answer(s step) {
 	seen := w.cases[s.get("case")]
 	if seen == nil {
@@ -531,8 +536,9 @@ func (w *world) answer(s step) {
 	w.submit(wr)
 }
 
-// drawBatch draws a command that is possible in one case, and needs nothing that several cases cannot share. Another
-// case, which may well refuse it, gets it first. Neither is confidential, because a paired run leaves those out.
+// drawBatch draws a command to send to two cases. The command is possible in one case, and needs no input that is
+// specific to that case. The other case gets the command first, and may refuse it. Neither case is confidential,
+// because a paired run leaves those out.
 func drawBatch(w *world, d dice, s step) (step, bool) {
 	labels := shuffled(d, w.labelsOf(func(c *view.CaseDetail) bool { return !isConfidential(c) }))
 	if len(labels) < 2 {

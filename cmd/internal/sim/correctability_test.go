@@ -14,13 +14,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// correctability: a mistake that is corrected promptly leaves the version, due dates, key and outcome of a paired
-// run without it. An application that is entered late gets the version that it would have got at once.
+// correctability is the invariant that a promptly corrected mistake does no harm. The case must have the same version,
+// due dates, key and outcome as in a paired run without the mistake. An application that is entered late gets the
+// version that it would have got if entered at once.
 type correctability struct{}
 
 func (*correctability) afterStep(w *world) {
 	for _, label := range sortedKeys(w.cases) {
-		choosesVersion := func(e view.Entry) bool { // a case that has ended has no holder, and does not migrate
+		choosesVersion := func(e view.Entry) bool { // an ended case has no assignee, and does not migrate
 			return e.Kind == journal.Opened || statesReceipt(w.cases[label], e) && e.Assignee != nil
 		}
 		if slices.ContainsFunc(w.newEntries(label), choosesVersion) {
@@ -65,14 +66,15 @@ func checkVersion(w *world, label string) {
 	}
 }
 
-// receiptOf returns the receipt that chooses the version of a case. A replacement counts from the receipt of the voided
-// case, but not from that of a case which the voided one merely followed.
+// receiptOf returns the time of receipt that determines the version of a case. A replacement uses the time of receipt
+// of the voided case, but not that of a case which the voided one merely followed.
 func receiptOf(w *world, c *view.CaseDetail) time.Time {
 	received := c.Opened
-	// A replacement inherits time limits that may have run out, so their entries can precede the stated receipt.
+	// A replacement inherits time limits that may have expired, so their entries can precede the entry that states the
+	// time of receipt.
 	afterOpening := slices.IndexFunc(c.History, func(e view.Entry) bool { return e.Seq > 1 && e.Actor != journal.Engine })
 	for i, e := range c.History {
-		// A receipt that is stated with the opening chooses the version even before a head confirms it.
+		// A time of receipt that is stated with the opening determines the version even before a head confirms it.
 		isPending := i == afterOpening && c.Pending != nil && c.Pending.Event == engine.ReceivedEarlier && e.At.Sub(c.Opened) < time.Millisecond
 		if statesReceipt(c, e) || isPending {
 			received = *e.Correction.Stated
@@ -89,7 +91,7 @@ func receiptOf(w *world, c *view.CaseDetail) time.Time {
 	return calendar.Earliest(received, inherited)
 }
 
-// standing is what a mistake must not change.
+// standing describes, as text, the properties of a case that a corrected mistake must not change.
 func standing(c *view.CaseDetail) string {
 	text := fmt.Sprintf("version %d, key %q, state %s, outcome %q",
 		c.Version, c.Application.Key, c.State, deref(c.Outcome))
@@ -107,11 +109,12 @@ func (*correctability) atEnd(w *world) {
 			tree := pair.caseTree(m.label)
 			for _, label := range tree {
 				if slices.ContainsFunc(pair.newEntries(label), func(e view.Entry) bool { return e.Kind == journal.Moved || e.Kind == journal.Resumed }) {
-					return // the time alone moved a case, so the correction was not prompt
+					return // a timer changed the case meanwhile, so the correction was not prompt
 				}
 			}
 			if c := pair.cases[m.label]; c != nil && w.steps[m.index].get("remedy") == "void" {
-				// If the ward has gone back meanwhile, the withdrawn version takes no new case. The other has other limits.
+				// If the ward has returned to an earlier version meanwhile, the replacement gets that version, which
+				// has other time limits.
 				if current := versionIn(pair.answersFor(c.District), c.Procedure); current > 0 && current < c.Version {
 					c.Version, c.Timers = current, deref(m.after[m.label]).Timers
 				}
@@ -126,8 +129,8 @@ func (*correctability) atEnd(w *world) {
 	}
 }
 
-// allowForSuspension moves the due dates of a request in the paired run to those after a mistaken suspension of its
-// case, if the suspension explains the difference. The office could not work while it lasted, and so keeps that time.
+// allowForSuspension adjusts the expected due dates of a request whose parent was suspended by mistake. The other
+// office could not work during the suspension, so its due dates may be later by up to that time.
 func allowForSuspension(w *world, m mistake, got, want *view.CaseDetail) {
 	isSuspension := func(e view.Entry) bool { return e.Event == journal.EventParentSuspended }
 	if got == nil || len(filter(got.History, isSuspension)) <= len(filter(want.History, isSuspension)) {

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/admin"
 )
 
-// exempt stands for the action of an operation that the simulation leaves out.
+// exempt takes the place of an action in testdata/operations.txt, for an operation that the simulation leaves out.
 const exempt = "!"
 
 // readOperations returns the action of each name in testdata/operations.txt.
@@ -73,7 +73,8 @@ func storedKinds() (names []string) {
 	return names
 }
 
-// Joining is compulsory: each operation has an action, or a reason why it has none. A test of cmd/motcua checks the commands.
+// Every operation must have an action, or a reason why it has none. A test in cmd/motcua checks the same for the
+// command line.
 func TestEveryOperationIsSimulatedOrExempted(t *testing.T) {
 	table, operations := readOperations(t), slices.Concat(libraryOperations(), routes())
 	for _, name := range operations {
@@ -125,7 +126,7 @@ func (c *coverage) addStored(w *world) {
 		}
 	}
 	c.addItems(w)
-	if w.step() != ending[0] { // a register only grows
+	if w.step() != ending[0] { // the configuration log only grows, so read it once, at the end
 		return
 	}
 	for _, district := range []string{wardA, wardB} {

@@ -8,8 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// currentRequest: a name has at most one current request. Every other request of that name has ended, or was told that it
-// is no longer needed. Only the current one is awaited, triggers a move and returns values.
+// currentRequest is the invariant that a case has at most one current request to another office under each name. Every
+// other request of that name has ended, or was notified that it is no longer needed. Only the current request is
+// awaited, triggers a transition and returns values.
 type currentRequest struct{}
 
 func (*currentRequest) afterStep(w *world) {
@@ -59,8 +60,9 @@ func checkReaction(w *world, label string, r *rounds, e *journal.Entry, changesV
 			w.fail("entry %d of case %s takes a value from %s, which is not current or is in doubt", e.Seq, label, q.label)
 		case !r.isCurrent(q) && e.Kind == journal.ChildReopened && e.Child.WasActedOn:
 			w.fail("entry %d of case %s is put in doubt by %s, which is not current", e.Seq, label, q.label)
-		// The question may have waited behind another correction. It is still due if the request was replaced or recalled
-		// meanwhile, because only a head decides whether the moves that rest on a false answer stand.
+		// The question to the head may have waited behind another correction. It must still be asked if the request was
+		// replaced or recalled meanwhile, because only a head decides whether to keep the transitions that rest on a
+		// false answer.
 		case !r.isCurrent(q) && e.Kind == journal.CorrectionRequested && !q.awaitsHead():
 			w.fail("entry %d of case %s asks the head about %s, which is not current", e.Seq, label, q.label)
 		}
@@ -104,8 +106,8 @@ func checkInquiry(w *world, c *view.CaseDetail, r *rounds, q *inquiry) {
 	}
 }
 
-// isTold reports whether the last that a child has heard from its parent is that it is no longer needed. Such a notice
-// has no effect if it finds the child ended.
+// isTold reports whether the latest notice from a child's parent says that the child is no longer needed. A notice that
+// arrives while the child is ended does not count.
 func isTold(child *view.CaseDetail) bool {
 	var told, hasEnded bool
 	for _, e := range child.History {

@@ -11,9 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// custody: through every change of people, units and districts, an open case is held by a unit that exists, and by an
-// officer who works there. Each working moment of a case is charged to exactly one holder. A case returns only to an
-// officer who has worked on it and is at work.
+// custody is the invariant that somebody is always responsible for an open case. Through every change of people, units
+// and districts, the case is assigned to a unit that exists, and to an officer who works there. Each working moment of
+// a case is charged to exactly one assignee. A case returns only to an officer who has worked on it and is at work.
 type custody struct {
 	checked map[string]int // by the id of a case, how many of its entries were checked
 }
@@ -46,8 +46,8 @@ func (x *custody) afterStep(w *world) {
 	}
 }
 
-// hasRole reports whether an officer with some roles can hold a case in a role. Any role in handling cases will do for an
-// opinion that another office has asked for.
+// hasRole reports whether an officer with the given roles can be assigned a case in the given role. For an opinion that
+// another office has asked for, any role that handles cases will do.
 func hasRole(roles []string, role string) bool {
 	if role != organisation.AnyRole {
 		return slices.Contains(roles, role)
@@ -55,7 +55,7 @@ func hasRole(roles []string, role string) bool {
 	return slices.ContainsFunc(roles, func(own string) bool { return own != "administrator" && own != "auditor" })
 }
 
-// checkReturn checks the officer to whom the i-th entry of a case returns it, if it does.
+// checkReturn checks the officer to whom entry i returns a case. It does nothing for an entry that is not a return.
 func checkReturn(w *world, label string, c *view.CaseDetail, i int) {
 	e := &c.History[i]
 	if !deref(e.Assignee).Returned || e.Kind != journal.Moved && e.Kind != journal.Forwarded {

@@ -15,7 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// fault is what goes wrong with the deliveries between a case and its requests. It is "" if nothing does.
+// fault is a failure that is injected into the deliveries between a case and its requests. The empty string means no
+// failure.
 type fault string
 
 const (
@@ -29,7 +30,7 @@ const (
 
 var errDeliveryFails = fmt.Errorf("%w: a delivery fails", store.ErrUnavailable)
 
-// faultyStore is the store of a server whose deliveries have the fault of a world. Commands and timers work as ever.
+// faultyStore is a store that injects the world's current fault into deliveries. Commands and timers are not affected.
 type faultyStore struct {
 	*sqlite.Store
 	w *world
@@ -49,8 +50,9 @@ func (s faultyStore) Commit(ctx context.Context, changes []store.Change) ([]stor
 	return slices.Repeat([]store.Outcome{{Kind: store.Failed, Err: errDeliveryFails}}, len(changes)), nil
 }
 
-// isDelivery reports whether a change records a message from a parent or a child. A move or a question to the head that
-// such a message calls for names the relative too, but may be stored later, with a command or by a timer.
+// isDelivery reports whether a change records a message from a parent or a child. A transition or a question to the
+// head that results from such a message does not count. It names the other case too, but may be stored later, with a
+// command or by a timer.
 func isDelivery(change store.Change) bool {
 	// The command that reopens a request also records the extension that the request has missed.
 	isReopening := func(record store.Record) bool {
@@ -107,8 +109,9 @@ func drawTransfer(w *world, d dice, s step) (step, bool) {
 	return w.drawOption(d, s, label, func(o *view.Option) bool { return o.Possible && o.Event == journal.EventTransfer })
 }
 
-// delay sends a command, and lets no delivery succeed for a while. The author of a crossing command has not seen the
-// first. The deliveries catch up before the step ends, so the invariants see what the delay has left behind.
+// delay sends a command, and makes all deliveries fail for a while. The step may have a second, crossing command, whose
+// author has not seen the first. The deliveries catch up before the step ends, so the invariants see the lasting
+// effects of the delay.
 func (w *world) delay(s step) {
 	first, second, isCrossed := strings.Cut(string(s), crossing)
 	writes := []*write{w.prepareCommand(step(first))}

@@ -21,7 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// mapping is a mapping in a district file.
+// mapping is a YAML mapping in a district file.
 type mapping map[string]any
 
 // at returns the mapping under a path of keys, or an empty one that is no part of the file.
@@ -197,8 +197,8 @@ func (w *world) edit(s step) {
 	w.submit(wr)
 }
 
-// facts are the statements of a district file, such as "units/land/head" with the value "cuong". Each element of a
-// list is a statement of its own.
+// facts is a district file flattened into statements, such as "units/land/head" with the value "cuong". Each element of
+// a list is a separate statement.
 type facts map[string]string
 
 func (w *world) factsOf(text string) facts {
@@ -235,7 +235,7 @@ func drawCancellation(w *world, _ dice, s step) (step, bool) {
 	return s, len(w.districts[wardA].Planned) > 0
 }
 
-// cancelPlan cancels the first file that waits for its date.
+// cancelPlan cancels the first scheduled change of ward A's file.
 func (w *world) cancelPlan(s step) {
 	history := decode[adminview.ConfigLogHistory](w, w.call(cityAdministrator, http.MethodGet, "/districts/"+wardA+"/history", nil))
 	if i := slices.IndexFunc(history.Plans, func(p adminview.Plan) bool { return p.ID != "" }); i >= 0 {
@@ -278,8 +278,8 @@ func drawAdoption(w *world, d dice, s step) (step, bool) {
 	return s.with("on", d.maybe(3, "1")), true
 }
 
-// adopt puts a version in force in the wards, or withdraws it.
-// For opinions it concerns only the city. A decision is that version of both the permit and the survey.
+// adopt puts a version in force in the wards, or withdraws it. The procedure "opinion" is adopted only in the city.
+// With the argument "decision", the step applies to that version of both the permit and the survey.
 func (w *world) adopt(s step) {
 	body := map[string]any{"procedure": s.get("procedure"), "withdraw": s.has("withdraw")}
 	if s.get("procedure") == "opinion" {
@@ -313,7 +313,7 @@ func drawMigration(w *world, d dice, s step) (step, bool) {
 	return s.with("procedure", c.Procedure).with("from", c.Version).with("to", to), to != 0 && to != c.Version
 }
 
-// migrate moves the open cases of a version to the one in force.
+// migrate migrates the open cases of a version to the version in force.
 func (w *world) migrate(s step) {
 	m := versionMoveBody{Procedure: s.get("procedure"), From: s.number("from"), To: s.number("to"), Reason: "The limit was wrong", Apply: true}
 	if m.Procedure == "permit" {

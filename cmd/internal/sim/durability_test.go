@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// durability: an acknowledged command survives, and has its effect once, unless an epoch declares its loss. No case
-// number is issued twice. The newest backup has what was acknowledged before it.
+// durability is the invariant that an acknowledged command survives and takes effect once, unless a restore declares it
+// lost. No case number is issued twice. The newest backup contains everything that was acknowledged before it.
 type durability struct {
 	acknowledged []acknowledgement
 	// numbers are all case numbers that were ever issued, with the id of their case.
@@ -71,7 +71,8 @@ func (d *durability) acknowledge(w *world, wr *write) {
 	d.acknowledged = append(d.acknowledged, acknowledgement{wr, c.District, c.History[wr.seq-1]})
 }
 
-// isDeclaredLost reports whether the time of a command lies in the hours that an epoch of its district names as lost.
+// isDeclaredLost reports whether a command was sent during a period that an epoch of its district declares as lost. An
+// epoch begins after each restore.
 func isDeclaredLost(w *world, a acknowledgement) bool {
 	return slices.ContainsFunc(w.answersFor(a.district).Epochs, func(e view.Epoch) bool {
 		return !e.Since.After(a.entry.At) && !e.At.Before(a.entry.At.Truncate(time.Second))

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// erasure: a personal value that was erased is in no live file and in no later backup. No personal value is ever in
-// the log. Every such value is a marker, which can be searched for.
+// erasure is the invariant that an erased personal value is in no live file and in no later backup. No personal value
+// is ever in the log. The simulation uses unique markers as personal values, so that it can search for them.
 type erasure struct{}
 
 // isName reports whether a marker is the name of an officer.

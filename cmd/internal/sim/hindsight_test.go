@@ -8,10 +8,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// hindsight: a query about an earlier time gives what was true then, whatever has happened since.
+// hindsight is the invariant that a query about an earlier time returns what was true then, whatever has happened
+// since.
 type hindsight struct{ moments []moment }
 
-// moment is what the list of cases said at the end of the step with an index.
+// moment is a snapshot of the list of cases at the end of one step.
 type moment struct {
 	index int
 	at    time.Time

@@ -17,16 +17,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// letter is an application, and what a ward has made of it.
+// letter is an application to a ward, with the version and due date that it got.
 type letter struct {
 	ward, id     string
 	receipt, due time.Time
 	version      int
 }
 
-// applyEverywhere checks the definition of identical: the same application, received at the same instant, gets the
-// same version and due date in every ward, unless coverage lists an exception. An exception is no licence, either: a
-// member differs only as the province has decided. Every ward works unless it is down itself.
+// applyEverywhere checks that the wards treat an application identically. The same application, received at the same
+// instant, must get the same version and due date in every ward, unless the coverage report lists an exception. Even
+// then, a member ward may differ only as the province has decided. Every ward must work unless it is down itself.
 func (p *province) applyEverywhere(s step) {
 	var letters []letter
 	for _, name := range p.model.liveWards() {
@@ -37,7 +37,7 @@ func (p *province) applyEverywhere(s step) {
 		}
 	}
 
-	// An opening makes its ward catch up, so having been behind before it excuses nothing.
+	// Opening a case makes a ward catch up with its province, so read the exceptions only now.
 	listed := p.exceptions()
 	for _, got := range letters {
 		p.checkIdentical(got, listed[got.ward])
@@ -101,7 +101,8 @@ func (p *province) checkIdentical(got letter, listed map[admin.ExceptionKind]boo
 		return
 	}
 
-	// Coverage shows the present. A pilot or an independence that has ended since the receipt was listed in its time.
+	// The coverage report shows only the present. It no longer lists a pilot, or a ward's independence, that has ended
+	// since the time of receipt.
 	usual := new(wardModel)
 	ward := p.model.wards[got.ward]
 	wasListed := p.model.dependsOnPastPilot(ward, got.receipt, p.now) || got.receipt.Before(ward.joined)
@@ -179,7 +180,8 @@ func (p *province) auditEachAlone(step) {
 	}
 }
 
-// deafStore has a planted bug: after the founding, ward b never stores a copy of the standard.
+// deafStore is a store with a deliberate bug: after the initial set-up, ward b never stores a copy of the province's
+// standard.
 type deafStore struct{ store.Store }
 
 func (s deafStore) Append(ctx context.Context, district string, expect int64, records []store.ConfigLogRecord) error {

@@ -28,8 +28,8 @@ import (
 // publicURL is the address of the server. Requests go straight to its handler.
 const publicURL = "https://motcua.xa-a.example"
 
-// installation is a running server, put together as `motcua serve` does it. It has no goroutine of its own: the
-// harness moves the clock, which does the background work, and asks for the nightly backup.
+// installation is a running server, assembled as `motcua serve` does it. It starts no goroutine. Instead the harness
+// advances the clock, which runs the background work, and requests the nightly backup.
 type installation struct {
 	store   store.Store
 	engine  *engine.Engine

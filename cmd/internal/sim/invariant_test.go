@@ -49,20 +49,20 @@ func newInvariants() map[string]invariant {
 	}
 }
 
-// serving stands in the place of an invariant if the server fails a request, or its background work does.
+// serving is the name under which a failed request or failed background work is reported, as if it were an invariant.
 const serving = "serving"
 
 // violation is a broken invariant.
 type violation struct {
 	invariant string
-	// kind is the message without its arguments. Shrinking keeps it.
+	// kind is the message's format string. Shrinking a script must preserve it.
 	kind    string
 	message string
 	// step is the index of the step after which it was found.
 	step int
 }
 
-// String makes a violation readable if no guard catches it, as while the town is founded.
+// String returns the message. It makes the panic readable if guard does not recover it, as during the town's set-up.
 func (v violation) String() string { return v.message }
 
 func (v violation) isLike(other violation) bool {

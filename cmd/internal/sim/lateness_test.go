@@ -9,18 +9,18 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// lateness: no correction or migration hides that a case or a step was late, and no correction wins time unless a head has
-// confirmed it and the first promise shows it. A migration moves no case. A closure never makes an ended case late, and
-// leaves its first due dates.
+// lateness is the invariant that no correction or migration hides that a case or a step was late. A correction gains
+// time only if a head has confirmed it and the record of the original due date shows it. A migration makes no
+// transition. A closure never makes an ended case late, and does not change its original due dates.
 type lateness struct {
-	lateSteps int // in the accounts after the previous step
+	lateSteps int // in the time breakdowns after the previous step
 }
 
 // isDelay reports whether a finding says that a case was late. Its period ends at the missed due date.
 func isDelay(f view.Finding) bool { return f.Indicator == "overdue" }
 
-// isLastingDelay reports whether a finding names one share of at least eight hours. A smaller share is named only for as
-// long as it is a fifth of all.
+// isLastingDelay reports whether a finding blames one party for at least eight hours of delay. A finding about a
+// smaller share may disappear, because it is reported only while that share is at least a fifth of the total.
 func isLastingDelay(f view.Finding) bool {
 	return isDelay(f) && len(f.Parties) == 1 && f.WorkingSeconds >= 8*3600
 }
@@ -39,7 +39,7 @@ func (l *lateness) afterStep(w *world) {
 		isExcused := has(journal.Voided) || has(journal.Retracted) ||
 			after.History[len(after.History)-1].Calendar != before.History[len(before.History)-1].Calendar
 		isExcused = isExcused || has(journal.ReceivedEarlier) && postponesReceipt(w, after.ID, entries[0].Seq)
-		// An office that reopens its answer takes over the excess that the asker has had since that answer.
+		// An office that reopens its answer takes over the overrun that the requesting case has had since that answer.
 		isPassedToOffice := has(journal.ChildReopened) && overrunOf(after) >= overrunOf(before)
 		isAnyExcused = isAnyExcused || isExcused || isPassedToOffice
 		isCorrected = isCorrected || slices.ContainsFunc(entries, func(e view.Entry) bool { return e.Correction != nil || e.Migration != nil })
@@ -80,7 +80,7 @@ func postponesReceipt(w *world, id string, seq int64) (found bool) {
 	return found
 }
 
-// overrunOf returns the seconds of excess in all steps of a case.
+// overrunOf returns the total overrun of a case's steps, in seconds.
 func overrunOf(c *view.CaseDetail) (seconds int64) {
 	for _, row := range c.Breakdown.Steps {
 		seconds += row.OverrunSeconds
@@ -88,7 +88,7 @@ func overrunOf(c *view.CaseDetail) (seconds int64) {
 	return seconds
 }
 
-// countLateSteps returns the number of steps in which the accounts of all cases have an excess.
+// countLateSteps returns the number of steps with an overrun in the time breakdowns of all cases.
 func countLateSteps(w *world) (n int) {
 	for _, c := range w.cases {
 		for _, row := range c.Breakdown.Steps {
@@ -102,7 +102,8 @@ func countLateSteps(w *world) (n int) {
 
 func (*lateness) atEnd(w *world) {
 	for _, label := range sortedKeys(w.cases) {
-		c, open := w.readCase(w.cases[label].ID), &casefile.Case{} // open is the case when it last was so
+		// open becomes the last state in which the case was open
+		c, open := w.readCase(w.cases[label].ID), &casefile.Case{}
 		last := open
 		var ledger casefile.OriginalDueLedger
 		w.fold(c.ID, func(e *journal.Entry, after *casefile.Case) {
@@ -123,7 +124,8 @@ func (*lateness) atEnd(w *world) {
 	}
 }
 
-// hidesLaterDue reports whether an entry has postponed the legal date without a deduction on the office's word.
+// hidesLaterDue reports whether an entry has postponed the legal due date without the ledger recording a postponement
+// attested by the office.
 func hidesLaterDue(ledger *casefile.OriginalDueLedger, e *journal.Entry, before, after *casefile.Case) bool {
 	was, is := before.Timer("legal"), after.Timer("legal")
 	if was == nil || is == nil || was.Due.IsZero() || !is.Due.After(was.Due) {

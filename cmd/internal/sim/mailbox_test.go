@@ -9,8 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// mailbox: every message concerns a real case that is not confidential. The last message that an applicant got is
-// true, and they are told of a result, or else the case says that they were not informed.
+// mailbox is the invariant about mail. Every message concerns a real case that is not confidential. The last message
+// that an applicant received is true. An applicant is notified of a result, or else the case shows that the
+// notification was not sent.
 type mailbox struct {
 	wasUnapproved bool
 	// numbers are those of the cases that have existed and are not confidential.

@@ -9,8 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// mirror: a receiver that follows the guide ends up agreeing with the API. It is told nothing personal or confidential,
-// nothing by a database that is not approved, and nothing once the author of the webhook has left.
+// mirror is the invariant about webhooks. A receiver that follows the guide eventually agrees with the API. It receives
+// nothing personal or confidential, nothing from a restored database that is not yet approved, and nothing once the
+// webhook's author has left.
 type mirror struct {
 	// wasUnapproved and wasOrphaned describe the time before the current step.
 	wasUnapproved, wasOrphaned bool
@@ -32,7 +33,7 @@ func subscription(w *world) (added, changed *write) {
 	return added, changed
 }
 
-// isOrphaned reports whether the officer who answers for the webhook is no longer an administrator.
+// isOrphaned reports whether the officer who last changed the webhook is no longer an administrator.
 func isOrphaned(w *world) bool {
 	_, changed := subscription(w)
 	return changed != nil && changed.step.has("by") && !slices.Contains(staffOf(w.districts[wardA], "administrator"), changed.step.get("by"))

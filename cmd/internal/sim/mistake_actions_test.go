@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// mistake is one that a step has made, and has then corrected with the means that the product offered.
+// mistake records a deliberate mistake that a step made and then corrected with the means that the product offers.
 type mistake struct {
 	index int
 	// label names the case. after are all cases at the end of the step.
@@ -54,8 +54,9 @@ func (w *world) confirm(label string) bool {
 	return false
 }
 
-// lacksHead reports whether neither a unit of a case's district nor any unit above it has a head, other than one who asked
-// for the case as an opinion. A correction that needs one is then refused, until the district names one.
+// lacksHead reports whether no head is available to confirm a correction, in the given unit or any unit above it. A
+// head who requested the case as an opinion does not count. Such a correction is refused until the district names a
+// head.
 func (w *world) lacksHead(label, unit string) bool {
 	units := w.answersFor(w.cases[label].District).Units
 	i := slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == unit })
@@ -93,8 +94,8 @@ func drawMisstep(w *world, d dice, s step) (step, bool) {
 	return s.with("for", pick(d, "1m", "5m", "2h")), ok && len(w.mistakes) < maxMistakes
 }
 
-// misstep makes a wrong move, and notices it after a while. Its author takes it back or, if it ended the case, has the
-// case reopened. Some moves cannot be undone by design, such as those that issue a slip. They simply stand.
+// misstep makes a wrong transition, and corrects it after a while. Its author takes it back or, if it ended the case,
+// has the case reopened. Some transitions cannot be undone by design, such as those that issue a slip. They remain.
 func (w *world) misstep(s step) {
 	label := s.get("case")
 	unit := deref(deref(w.cases[label]).Assignee).Unit

@@ -11,14 +11,15 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// noLostUpdate: a write that is sent late, or takes effect late, undoes nothing that its author had not seen. No
-// district file undoes an adoption by hand.
+// noLostUpdate is the invariant that a write that is sent late, or takes effect late, undoes nothing that its author
+// had not seen. No district file undoes a manual adoption.
 type noLostUpdate struct {
-	// file, the versions and the position of the register are those of ward A before the current step.
+	// file, versions and position describe ward A before the current step. The position is that of its configuration
+	// log.
 	file     facts
 	versions map[string]int
 	position int64
-	// byHand has the versions in force to which an adoption by hand has raised ward A.
+	// byHand has the versions in force to which a manual adoption has raised ward A.
 	byHand map[string]int
 }
 
@@ -40,7 +41,7 @@ func checkBase(w *world, wr *write) {
 			w.fail("case %s takes the %s, although it is about plot %s", wr.label, sent, c.Values["plot"])
 		}
 		return
-	case wr.step.action() == "erase": // it is bare, and means "on the current state"
+	case wr.step.action() == "erase": // an erasure has no If-Match, so it applies to the current state
 		return
 	}
 	for _, e := range wr.seen.History {

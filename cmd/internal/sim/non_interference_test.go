@@ -11,12 +11,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// nonInterference: whoever is no reader of a confidential case sees the same as in a paired run without such cases.
-// That includes officers who were appointed after the case had reached their unit.
+// nonInterference: an officer who may not read a confidential case sees the same responses as in a paired run without
+// confidential cases. This includes officers who were appointed after the case had reached their unit.
 type nonInterference struct {
-	// insiders are the officers who may rightly know of a confidential case.
+	// insiders holds the officers who are allowed to know of a confidential case.
 	insiders map[string]bool
-	// outsiders are the indexes of the steps in which another officer looked, and whose responses are compared.
+	// outsiders holds the indexes of the "look" steps of all other officers. Their responses are compared with the
+	// paired run.
 	outsiders []int
 }
 
@@ -40,7 +41,8 @@ func (n *nonInterference) afterStep(w *world) {
 	if s.action() != "look" || n.insiders[nameOf(w.answersFor(who.District).District, who.Officer)] {
 		return
 	}
-	// The hours that a rollback may have lost begin with the last entry of the log. Like a seal, that shows when the log grew.
+	// After a rollback, the server shows the period that may be lost, which begins at the last entry of the log. Like a
+	// checkpoint, this reveals when the log grew, so later responses are not compared.
 	if !slices.ContainsFunc(w.surviving, func(i int) bool { return w.steps[i].action() == "rollback" }) {
 		n.outsiders = append(n.outsiders, w.index)
 	}
@@ -51,14 +53,14 @@ func (n *nonInterference) afterStep(w *world) {
 	}
 }
 
-// admitUnit makes insiders of those who have the role in which a confidential case has reached their unit.
+// admitUnit marks as insiders the officers of a ward who have the role of a confidential case's assignee.
 func (n *nonInterference) admitUnit(ward *view.District, assignee *view.Assignee) {
 	for _, name := range staffOf(ward, assignee.Role) {
 		n.insiders[name] = true
 	}
 }
 
-// incidental matches what a paired run may change: ids, hashes, ports, and positions in the log.
+// incidental matches the text that may differ in a paired run: IDs, hashes, ports, and positions in the log.
 var incidental = regexp.MustCompile(strings.Join([]string{
 	`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`, `[0-9a-f]{12,}`, `127\.0\.0\.1:\d+`, `"up_to":\{.*?\}`, `"as_of":\{.*?\}\}`, `"(position|entries|behind)":\d+`,
 	`(vị trí|position) \d+`,
@@ -90,7 +92,7 @@ func (n *nonInterference) atEnd(w *world) {
 		for _, index := range n.outsiders {
 			for i, got := range w.looks[index] {
 				paired := pair.looks[index][i]
-				// The paired run has no such case, and asks for another.
+				// The confidential case does not exist in the paired run, so that run requests another address.
 				isAboutCase := got.address != paired.address
 				if revealsLogSize(got.address) || isAboutCase && got.status >= 400 && got.status == paired.status { // a refusal repeats the address
 					continue

@@ -28,8 +28,8 @@ var (
 	})
 )
 
-// drawOfficeWork draws a step in a certificate or in one of its requests. Most lead onward, because steps that are
-// drawn from all cases and events alike would seldom reach the result.
+// drawOfficeWork draws a step for a certificate case or for one of its requests. Most of the steps advance the case,
+// because steps that are drawn evenly from all cases and events would seldom reach the result.
 func drawOfficeWork(w *world, d dice, s step) (step, bool) {
 	label := pick(d, w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == "certificate" })...)
 	if label == "" {
@@ -46,7 +46,8 @@ func drawOfficeWork(w *world, d dice, s step) (step, bool) {
 	return w.maybeHeld(d, 12, s.with("via", d.maybe(4, "page"))), ok
 }
 
-// drawDue draws the number of days until the date of a request, or "" if the procedure gives that request its limit.
+// drawDue draws the number of days until a request is due. It returns "" if the procedure itself sets the request's
+// limit.
 func drawDue(d dice, s step) string {
 	isDeclared := slices.Contains(declaredRequests, s.get(engine.KeyRequest))
 	if isDeclared && s.get("event") == journal.EventRequestAsk {
@@ -55,7 +56,7 @@ func drawDue(d dice, s step) string {
 	return pick(d, "1", "3", "21")
 }
 
-// isAskedOfGuard reports whether a case is an advisory request that the guard of ward A holds or has held.
+// isAskedOfGuard reports whether a case is an advisory request that is or was assigned to the unit "guard" of ward A.
 func (w *world) isAskedOfGuard(c *view.CaseDetail) (hasHeld bool) {
 	if c.District != wardA || !strings.Contains(c.Procedure, "--advisory") {
 		return false

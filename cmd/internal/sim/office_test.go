@@ -7,11 +7,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// office: a case at another office has one open request there, or else its desk can act for that office. It never has
-// both.
+// office: while a case is at a step that another office owns, either it has one open request at that office, or its own
+// desk can act in that office's place. Never are both true.
 type office struct{}
 
-// officeTransitions are the moves by which a certificate goes on from its states at other offices.
+// officeTransitions maps each state of a certificate that another office owns to the transition that leaves the state.
 var officeTransitions = map[string]string{"at_ward": "posted", "at_registry": "registered"}
 
 func (*office) afterStep(w *world) {
@@ -29,8 +29,8 @@ func checkOffice(w *world, label string) {
 	c := w.cases[label]
 	shown := deref(deref(c.Assignee.Office).Request)
 
-	// The requests' own journals say which are open. One that its office has reopened to correct an answer asks for no
-	// work, unless the case has returned to it.
+	// Find the open requests from their own journals. A request that its office has reopened to correct an answer does
+	// not count, unless the parent case has returned to that request.
 	var open []string
 	for _, child := range c.Children {
 		own := w.cases[w.labels[child.ID]]
@@ -54,7 +54,8 @@ func checkOffice(w *world, label string) {
 	}
 }
 
-// canDeskAct reports whether an officer of a case's own district can make the move of the office at which it is.
+// canDeskAct reports whether an officer of the case's own district can take the transition that belongs to the other
+// office.
 func canDeskAct(w *world, c *view.CaseDetail) bool {
 	district := w.answersFor(c.District)
 	officers := staffOf(district, c.Assignee.Role)

@@ -18,8 +18,8 @@ func drawWait(_ *world, d dice, s step) (step, bool) {
 	return s.with("for", pick(d, "1m", "11m", "11m", "40m", "3h", "24h", "24h", "49h", "96h")), true
 }
 
-// wait lets some time pass or, with until=open, as much as it takes for every district to have an hour's work ahead.
-// With quarters=yes, the summaries are checked at every quarter of an hour on the way.
+// wait lets time pass. With until=open, it waits until every district is open and stays open for an hour. With
+// quarters=yes, it checks the summaries at every quarter of an hour on the way.
 func (w *world) wait(s step) {
 	left := s.duration("for")
 	for ; left > quarter && (s.has("quarters") || isQuartered); left -= quarter {
@@ -60,11 +60,11 @@ func (w *world) restart(s step) {
 	w.check(w.start())
 }
 
-// copyFile is a backup or a snapshot of the disk, which was made in the step with an index.
+// copyFile is a backup or a disk snapshot of the database. Its index is that of the step in which it was made.
 type copyFile struct {
 	path  string
 	index int
-	// surviving is that of the world at the time.
+	// surviving is the value that world.surviving had when the copy was made.
 	surviving []int
 }
 
@@ -76,7 +76,7 @@ func drawBackup(_ *world, d dice, s step) (step, bool) {
 	return s.with("nights", d.maybe(40, "15")), true
 }
 
-// backUp makes the nightly backup if it is due. With nights, that many days pass, each with its backup.
+// backUp makes the nightly backup if it is due. With nights=N, it does so N times, a day apart.
 func (w *world) backUp(s step) {
 	for night := range max(1, s.number("nights")) {
 		if night > 0 {
@@ -98,7 +98,8 @@ func drawRestore(w *world, d dice, s step) (step, bool) {
 	return s.with("older", d.maybe(4, "1")), len(w.backups) > 0
 }
 
-// chosenBackup returns the newest backup, or the one that is older by a step's argument. It returns nil if there is none.
+// chosenBackup returns the newest backup or, with older=N, the one that was made N backups earlier. It returns nil if
+// there are no backups.
 func (w *world) chosenBackup(s step) *copyFile {
 	if len(w.backups) == 0 {
 		return nil
@@ -132,7 +133,7 @@ func (w *world) restore(s step) {
 	w.resumeFrom(chosen)
 }
 
-// resumeFrom starts the server on a database that has gone back to a copy.
+// resumeFrom starts the server after its database has been replaced by a copy.
 func (w *world) resumeFrom(c *copyFile) {
 	w.surviving, w.isUnapproved, w.restored = slices.Clone(c.surviving), true, w.index
 	if w.cases = nil; !w.survives(w.tokenIssued) {
@@ -145,8 +146,8 @@ func drawLoss(w *world, d dice, s step) (step, bool) {
 	return s.with("leaving", d.maybe(2, "empty-file")), len(w.backups) > 0
 }
 
-// loseDatabase loses the file of the database, and starts the server as a supervisor would. If the server refuses,
-// the operator restores the newest backup.
+// loseDatabase deletes the database file, and starts the server again as a process supervisor would. If the server
+// refuses to start, the operator restores the newest backup.
 func (w *world) loseDatabase(s step) {
 	if len(w.backups) == 0 {
 		return
@@ -192,7 +193,7 @@ func (w *world) rollBack(step) {
 
 func drawApproval(w *world, _ dice, s step) (step, bool) { return s, w.isUnapproved }
 
-// approve makes a restored database the real one.
+// approve has the operator confirm that a restored database is the live one.
 func (w *world) approve(s step) {
 	if !w.isUnapproved {
 		return
@@ -203,8 +204,8 @@ func (w *world) approve(s step) {
 	}
 }
 
-// serveCopy starts a second server on a copy of a backup, with the same settings, as somebody does who tries a new
-// release. It runs for two days of its own.
+// serveCopy starts a second server on a copy of a backup, with the same settings, as an operator might do to try a new
+// release. Two days pass for the second server only.
 func (w *world) serveCopy(s step) {
 	chosen := w.chosenBackup(s)
 	if chosen == nil {

@@ -7,8 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// opinion: of its parent's reasons, a request shows only the one with which an officer asked its office. Of the files
-// of a request, the parent offers only those of the answer. Neither outlives its erasure, or reaches the applicant.
+// opinion: a request for an opinion and its parent case show little of each other. The request shows only one of the
+// parent's reasons, namely the question that was put to its office. The parent offers only those files of the request
+// that belong to the answer. Neither the question nor the files are shown after their erasure, or to the applicant.
 type opinion struct{}
 
 func (*opinion) afterStep(w *world) {
@@ -75,7 +76,7 @@ func checkNothingOfAnOpinionIn(w *world, reader string, c view.CaseDetail) {
 	}
 }
 
-// showsOtherSide reports whether a case shows a question or the file of an answer, which another case keeps.
+// showsOtherSide reports whether a case shows a question or an answer's file. Both are stored in another case.
 func showsOtherSide(c *view.CaseDetail) bool {
 	hasFiles := func(child view.Child) bool { return len(child.AnswerFiles) > 0 }
 	return c.Question != "" || slices.ContainsFunc(c.Children, hasFiles)

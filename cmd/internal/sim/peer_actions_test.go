@@ -24,7 +24,8 @@ func (w *world) setReceiver(s step) {
 	w.receiver.update(func() { w.receiver.mode = mode(s.get("is")) })
 }
 
-// setWorker changes how the worker in the server's process behaves. There is none before the first such step.
+// setWorker changes the behaviour of the worker that runs in the server's process. The first such step registers the
+// worker.
 func (w *world) setWorker(s step) {
 	if w.worker == "" {
 		w.check(w.engine.Work(w.ctx, "lookup", w.lookUpPlot))
@@ -32,7 +33,7 @@ func (w *world) setWorker(s step) {
 	w.worker = mode(s.get("is"))
 }
 
-// lookUpPlot is that worker.
+// lookUpPlot is the worker for the task "lookup". It fails unless its mode is up.
 func (w *world) lookUpPlot(_ context.Context, c view.CaseDetail) (engine.Command, error) {
 	if w.worker != up {
 		return engine.Command{}, errors.New("the land register does not answer")
@@ -97,7 +98,8 @@ func (w *world) recoverPeers(s step) {
 	w.manageWebhook(s.with("do", "retry"))
 }
 
-// takeCheckpoints makes the witness take a seal of each district. A seal may contradict the last one only after a restore.
+// takeCheckpoints makes the witness fetch a checkpoint of each district. A checkpoint may contradict the previous one
+// only after a restore.
 func (w *world) takeCheckpoints(step) {
 	for _, district := range decode[audit.CheckpointedLogs](w, w.call(anonymous, http.MethodGet, "/checkpoints", nil)).Districts {
 		last, err := w.witness.Last(district)

@@ -26,17 +26,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// mode is how a peer behaves.
+// mode is the current behaviour of a peer, which is an outside system such as the mail server or the webhook receiver.
 type mode string
 
 const (
 	up        mode = "up"
 	down      mode = "down"
 	busy      mode = "busy"      // the receiver asks for a pause
-	rejecting mode = "rejecting" // the receiver finds fault with each event
+	rejecting mode = "rejecting" // the receiver rejects every event
 )
 
-// pause is what a busy receiver asks for.
+// pause is how long a busy receiver asks the server to wait.
 const pause = 10 * time.Minute
 
 // mailServer is a strict SMTP server. It wants to be greeted with a domain, and knows no mailbox whose name begins
@@ -48,13 +48,13 @@ type mailServer struct {
 
 	mu   sync.Mutex
 	mode mode
-	// failingSince is when it first turned a message away in its present mode, or zero.
+	// failingSince is when the server first turned a message away in its current mode, or zero.
 	failingSince time.Time
-	// messages are those that it has accepted or refused for good, in order.
+	// messages holds the messages that were accepted or permanently refused, in order.
 	messages []message
 }
 
-// message is an e-mail that was sent in the step with an index.
+// message is an e-mail. Its index is that of the step in which it was sent.
 type message struct {
 	index             int
 	to, subject, text string
@@ -157,7 +157,7 @@ type receiver struct {
 
 	mu   sync.Mutex
 	mode mode
-	// transitions counts how often it has moved to another path. Earlier paths are down.
+	// transitions counts how often the receiver has changed its URL path. The earlier paths are down.
 	transitions int
 	secrets     []string
 	posts       []post
@@ -165,7 +165,7 @@ type receiver struct {
 	epochs      map[string]string     // the latest that it knows, by district
 }
 
-// post is a request that the receiver got in the step with an index.
+// post is a request that the receiver got. Its index is that of the step in which it arrived.
 type post struct {
 	index  int
 	at     time.Time
@@ -179,7 +179,7 @@ func startReceiver(w *world) *receiver {
 	return r
 }
 
-// update changes the receiver, or reads it.
+// update calls f while it holds the receiver's lock.
 func (r *receiver) update(f func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -220,7 +220,8 @@ func (r *receiver) ServeHTTP(rw http.ResponseWriter, req *http.Request) {
 // isSigned checks the signature of Standard Webhooks against the secrets that the receiver was given.
 func (r *receiver) isSigned(h http.Header, body []byte) bool {
 	return slices.ContainsFunc(r.secrets, func(secret string) bool {
-		key, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_")) // a faulty one matches nothing
+		// a malformed secret matches no signature
+		key, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, "whsec_"))
 		mac := hmac.New(sha256.New, key)
 		fmt.Fprintf(mac, "%s.%s.%s", h.Get("Webhook-Id"), h.Get("Webhook-Timestamp"), body)
 		return slices.Contains(strings.Fields(h.Get("Webhook-Signature")), "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
@@ -249,7 +250,9 @@ func (r *receiver) take(body []byte) error {
 	return nil
 }
 
-// beginEpoch reads the cases again whose latest events are lost. If an earlier epoch was missed, it reads all.
+// beginEpoch handles the event that announces a new epoch, as after a restore. It fetches again each case whose latest
+// event was lost. If the receiver has missed an earlier epoch (isNext is false), it fetches all its cases of that
+// district.
 func (r *receiver) beginEpoch(epoch view.Event, isNext bool) {
 	r.epochs[epoch.District] = epoch.Epoch
 	for id, e := range r.latest {
@@ -257,7 +260,8 @@ func (r *receiver) beginEpoch(epoch view.Event, isNext bool) {
 			continue
 		}
 		delete(r.latest, id)
-		if c, err := r.w.engine.Operator().Case(r.w.ctx, id); err == nil { // a case does not say its position, so every epoch may lose it
+		// a fetched case has no log position, so treat it as lost in every later epoch
+		if c, err := r.w.engine.Operator().Case(r.w.ctx, id); err == nil {
 			r.latest[id] = view.Event{District: e.District, Case: id, Epoch: epoch.Epoch, Position: math.MaxInt64, Entry: c.History[len(c.History)-1]}
 		}
 	}

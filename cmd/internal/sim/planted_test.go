@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// Each invariant about other offices accepts an honest run, and notices a fault that is planted in what it has observed.
+// Each invariant about other offices must accept a correct run, and must fail once the test has falsified what the
+// invariant observes.
 func TestInvariantsAboutOtherOfficesDetectInjectedFaults(t *testing.T) {
 	const (
 		opened   = "open case=1 procedure=certificate by=binh place=xa-b\n"

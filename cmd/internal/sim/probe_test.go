@@ -58,7 +58,7 @@ var probeQueries = map[string][]string{
 	"/register":                  {"on=2026-11"},
 }
 
-// probes returns the addresses to which the GET routes lead, with a case in the place of {case}.
+// probes returns the URLs of all GET routes, with caseID in place of {case}.
 func (w *world) probes(caseID string) (addresses []string) {
 	for _, route := range routes() {
 		pattern, isGet := strings.CutPrefix(route, "GET ")
@@ -88,7 +88,7 @@ func (w *world) probes(caseID string) (addresses []string) {
 	return filter(addresses, func(address string) bool { return address != "/api/v1/feed" }) // it never ends
 }
 
-// probeParts is into how many parts the probes are divided. One step makes those of one part.
+// probeParts is the number of groups into which the probes are divided. One step "look" requests one group.
 const probeParts = 5
 
 func drawLook(w *world, d dice, s step) (step, bool) {
@@ -106,7 +106,7 @@ type glance struct {
 	body    string
 }
 
-// look makes an officer open a part of all GET routes. The invariants examine what they were shown.
+// look makes an officer request one group of the GET routes, and keeps the responses for the invariants to examine.
 func (w *world) look(s step) {
 	w.checkBackground(w.engine.RunOnce(w.ctx)) // some figures come from the summaries, which otherwise lag by real time
 	for i, address := range w.probes(deref(w.cases[s.get("case")]).ID) {

@@ -18,12 +18,12 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// embedded is the value of the argument via for a command that an officer sends on the screens of a program which embeds
-// the engine. That program shares the server's database, and stores a row of its own with each command.
+// embedded is a value of the step argument via. It means that the officer sends the command through another program,
+// which embeds the engine. That program shares the server's database, and stores a row of its own with each command.
 const embedded = "embedded"
 
-// drawEmbedded draws any command. With off, the program has switched that built-in event off. With fail, its own
-// statement fails.
+// drawEmbedded draws a command that is sent through the embedding program. With off=EVENT, the program has disabled
+// that built-in event. With fail=yes, the program's own SQL statement fails.
 func drawEmbedded(w *world, d dice, s step) (step, bool) {
 	s, ok := w.drawOption(d, s, pick(d, sortedKeys(w.cases)...), func(o *view.Option) bool { return o.Event != engine.Erase })
 	s = s.with("via", embedded).with("off", d.maybe(2, pick(d, s.get("event"), engine.TakeBack, engine.Void)))
@@ -32,8 +32,8 @@ func drawEmbedded(w *world, d dice, s step) (step, bool) {
 
 var errOwnStatement = errors.New("the program's own statement fails")
 
-// sendEmbedded carries out the command of a write in the program, and answers as the API would. By the time of a
-// repeat, the program has switched all built-in events off.
+// sendEmbedded executes the command of a write in the embedding program, and responds as the API would. For a repeated
+// write, the program has all built-in events disabled.
 func (w *world) sendEmbedded(wr *write) response {
 	builtins := slices.DeleteFunc(journal.BuiltinEvents(), func(event string) bool { return event == wr.step.get("off") || wr.first != nil })
 	attachments, err := newApp(w.database()).Attachments(w.database())

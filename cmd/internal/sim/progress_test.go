@@ -12,12 +12,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// progress: the server respects what its peers answer. While its work cannot finish, the gauge turns negative, and once
-// the peers have recovered, the work finishes.
+// progress: the server respects the responses of its peers. While its background work cannot finish, the gauge is
+// negative. Once the peers have recovered, the work finishes.
 type progress struct {
 	// refused counts how often the mail server has refused each address for good since the last restore.
 	refused map[string]int
-	// inherited has the address that each successor of a transfer has brought along, by its label.
+	// inherited holds the address that each transferred case has brought to its new district, by the successor's label.
 	inherited map[string]string
 	// quietUntil is the time before which the receiver has asked to be left alone.
 	quietUntil time.Time
@@ -30,8 +30,8 @@ func isAlerted(w *world, what string) bool {
 	return slices.ContainsFunc(w.alerts(w.ctx), func(a adminview.Alert) bool { return a.What == what && a.IsDue() })
 }
 
-// checkRefusals allows one attempt at a mailbox that does not exist, and another in each case that a transfer has taken
-// it to, because districts share no record of their mail.
+// checkRefusals allows only one attempt to send to a mailbox that does not exist. Each transfer of a case with that
+// address allows one more attempt, because districts do not share their records of sent mail.
 func (p *progress) checkRefusals(w *world) {
 	for label, c := range w.cases {
 		if strings.HasSuffix(label, "t") && p.inherited[label] == "" {
@@ -94,10 +94,10 @@ func (p *progress) checkAlerts(w *world) {
 	}
 }
 
-// isOwedNews reports whether a case says that its applicant is not informed, although their mailbox exists.
+// isOwedNews reports whether a case says that its applicant has not been notified, although their mailbox exists.
 func isOwedNews(w *world, label string) bool {
 	c := w.readCase(w.cases[label].ID)
-	if c.Ended != nil && w.now.Sub(*c.Ended) > 30*24*time.Hour { // such old news is given up
+	if c.Ended != nil && w.now.Sub(*c.Ended) > 30*24*time.Hour { // the server gives up on such old notifications
 		return false
 	}
 	n, address := c.ApplicantNotification, c.Values[procedure.Phone]
@@ -105,7 +105,8 @@ func isOwedNews(w *world, label string) bool {
 }
 
 func (*progress) atEnd(w *world) {
-	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.At.Before(w.times[w.index-1]) }) { // a new entry is told later
+	// a new entry is notified later
+	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.At.Before(w.times[w.index-1]) }) {
 		if isOwedNews(w, label) {
 			w.fail("the mail server is up, but the applicant of case %s is not informed", label)
 		}

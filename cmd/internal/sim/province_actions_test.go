@@ -18,7 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// provinceActions are all that the script of a province can contain. Each ignores a step that makes no sense.
+// provinceActions holds the actions that a province's script can contain, by name. An action ignores a step that makes
+// no sense.
 var provinceActions = map[string]func(*province, step){
 	"adopt":      (*province).adopt,
 	"withdraw":   (*province).withdraw,
@@ -38,7 +39,7 @@ var provinceActions = map[string]func(*province, step){
 	"restart":    (*province).restart,
 	"wait":       (*province).wait,
 	"work":       (*province).work,
-	// identical_test.go
+	// These are in identical_test.go.
 	"apply":   (*province).applyEverywhere,
 	"settled": (*province).checkSettled,
 	"audit":   (*province).auditEachAlone,
@@ -105,8 +106,9 @@ func drawProvinceStep(d dice, s step) step {
 	return s
 }
 
-// act makes a change. With the argument kill, the process dies at that call of the store, and the change is made again
-// after a restart. Nobody repeats a change that the province has recorded, so its wards must catch up by themselves.
+// act makes a change to the configuration. With kill=N, the process dies at the Nth call of the store, and the change
+// is made again after a restart. If the province has already recorded the change, it is not repeated, so the wards must
+// catch up by themselves.
 func (p *province) act(s step, change func() error) error {
 	if p.down == keeper {
 		p.endOutage(s)
@@ -128,13 +130,15 @@ func (p *province) act(s step, change func() error) error {
 	return change()
 }
 
-// actOnWards is act for a change that needs its wards to answer. They may still be behind.
+// actOnWards is like act, but first ends any outage, because the change needs the wards to respond. The wards may still
+// be behind the province.
 func (p *province) actOnWards(s step, change func() error) error {
 	p.endOutage(s)
 	return p.act(s, change)
 }
 
-// countDecisions counts the province's records, except those with which it merely notes its own standard.
+// countDecisions counts the records in the province's configuration log, except those of the kind "copy", which only
+// note the province's own standard.
 func (p *province) countDecisions() (count int) {
 	for record, err := range p.disk.ConfigLog(p.ctx, keeper, 0) {
 		p.check(err)
@@ -160,7 +164,7 @@ func (p *province) load(by *engine.Client, district string, on calendar.Date, ed
 	return p.loadFile(by.InDistrict(district), source.File{Name: district, Text: text}, admin.LoadOptions{On: on})
 }
 
-// editing returns the change by which the province's administrator edits a district.
+// editing returns a function in which the province's administrator edits a district's file.
 func (p *province) editing(district string, edit func(mapping)) func() error {
 	return func() error {
 		err := p.load(p.administrator(), district, 0, edit)
@@ -171,7 +175,7 @@ func (p *province) editing(district string, edit func(mapping)) func() error {
 	}
 }
 
-// members returns the members among the argument wards, sorted.
+// members returns the wards in the step's argument "wards" that are members of the province, sorted.
 func (p *province) members(s step) []string {
 	return filter(slices.Sorted(strings.SplitSeq(s.get("wards"), ",")), p.model.isMember)
 }
@@ -182,7 +186,8 @@ func (p *province) date(days int) calendar.Date {
 	return date
 }
 
-// schedule returns the date for which a step is scheduled, or 0, and the instant at which it takes effect.
+// schedule returns the date for which a step is scheduled, and the time at which it takes effect. The date is 0 if the
+// step takes effect now.
 func (p *province) schedule(s step) (calendar.Date, time.Time) {
 	if !s.has("on") {
 		return 0, p.now
@@ -196,7 +201,7 @@ func (p *province) sendAdoption(s step, req admin.Adoption) error {
 	return p.act(s, func() error { return p.adoptAs(p.administrator().InDistrict(keeper), req) })
 }
 
-// adopt begins a pilot in some wards, or a rollout.
+// adopt adopts a version, either as a pilot in some wards or in all of them.
 func (p *province) adopt(s step) {
 	wards := filter(p.members(s), func(ward string) bool { return !p.isDown(ward) })
 	if s.has("wards") && len(wards) == 0 {
@@ -240,7 +245,7 @@ func (p *province) changeHours(s step) {
 	p.model.weeks = append(p.model.weeks, week)
 }
 
-// shortenHours lets one ward close at three.
+// shortenHours makes one ward close at 15:00.
 func (p *province) shortenHours(s step) {
 	if name := s.get("ward"); p.model.isMember(name) {
 		week := officeWeek{decided: dateOf(p.now), days: 5, closingHour: 15}
@@ -249,7 +254,7 @@ func (p *province) shortenHours(s step) {
 	}
 }
 
-// closing returns the change that closes some districts for a day.
+// closing returns a function that closes some districts for a day.
 func (p *province) closing(day calendar.Date, districts ...string) func() error {
 	closure := admin.Closure{Districts: districts, From: day, Reason: i18n.Verbatim("Bão")}
 	return func() error {
@@ -293,7 +298,7 @@ func (p *province) reorganise(s step) {
 	})))
 }
 
-// found creates a ward, which may continue others.
+// found creates a ward. With the argument "wards", the new ward is a merger of those wards.
 func (p *province) found(s step) {
 	name := s.get("ward")
 	if p.model.wards[name] != nil {
@@ -312,7 +317,7 @@ func (p *province) found(s step) {
 	p.model.merge(name, continued, time.Time{})
 }
 
-// merge lets an existing ward continue another.
+// merge merges a ward into another that already exists.
 func (p *province) merge(s step) {
 	name, other := s.get("ward"), s.get("wards")
 	if !p.model.isMember(name) || !p.model.isMember(other) {
@@ -359,7 +364,7 @@ func (p *province) join(s step) {
 	ward.joined = p.now
 }
 
-// hire has a ward's administrator add an officer, which they may do.
+// hire has a ward's administrator add an officer, which the province's standard allows.
 func (p *province) hire(s step) {
 	name := s.get("ward")
 	if !p.model.isMember(name) {
@@ -373,7 +378,7 @@ func (p *province) hire(s step) {
 	}))
 }
 
-// deviations are the edits by which a ward's administrator tries to make the ward differ.
+// deviations holds the edits with which a ward's administrator tries to depart from the province's standard.
 var deviations = map[string]func(file mapping){
 	"hours":    officeWeek{days: 4, closingHour: 11}.writeTo,
 	"closure":  func(file mapping) { file.add("closures", mapping{"date": "2027-06-01", "title": "Hội | Fair"}) },

@@ -9,7 +9,8 @@ import (
 // limitOf has the working days that each version of the letter allows.
 var limitOf = map[int]int{1: 5, 2: 3, 3: 8, 4: 6}
 
-// standardModel says what a province has decided. It learns only from the steps, and shares no code with the engine.
+// standardModel predicts the province's standard: the procedure versions and the calendar that apply in each ward. It
+// is updated only by the steps of the script, and shares no code with the engine.
 type standardModel struct {
 	officeDays
 	adoptions []adoptionModel
@@ -17,7 +18,8 @@ type standardModel struct {
 	wards map[string]*wardModel
 }
 
-// adoptionModel is a version for some time. until is zero if it has no end, and wards is empty if it is for all.
+// adoptionModel is the adoption of a version for a period. The field until is zero if the period has no end. The field
+// wards is empty if the adoption applies to all wards.
 type adoptionModel struct {
 	version     int
 	from, until time.Time
@@ -28,10 +30,10 @@ func (a adoptionModel) hasEnded(at time.Time) bool {
 	return !a.until.IsZero() && (!a.until.After(at) || !a.until.After(a.from))
 }
 
-// wardModel is what sets a ward apart. The zero value is a ward without any exception.
+// wardModel holds the ways in which a ward differs from its province. The zero value is a ward that does not differ.
 type wardModel struct {
 	officeDays
-	// lineage says since when the ward answers for itself and for each predecessor.
+	// lineage holds the ward and each ward that was merged into it, with the time at which the ward took it over.
 	lineage map[string]time.Time
 	// joined is when it last returned to the province, or zero.
 	joined        time.Time
@@ -45,7 +47,8 @@ type officeDays struct {
 	weeks   []officeWeek
 }
 
-// officeWeek is a week that begins on Monday. It applies from the day after it was decided.
+// officeWeek describes the weekly office hours: the number of open days, counted from Monday, and the closing hour. The
+// hours apply from the day after they were decided.
 type officeWeek struct {
 	decided           string
 	days, closingHour int
@@ -57,7 +60,7 @@ func midnightOf(t time.Time) time.Time {
 	return time.Date(t.Year(), t.Month(), t.Day(), 0, 0, 0, 0, t.Location())
 }
 
-// weekOn returns the week that applies on a day, which is usual before any change.
+// weekOn returns the office hours that apply on a day. Before the first change, it returns the parameter usual.
 func (o *officeDays) weekOn(day time.Time, usual officeWeek) officeWeek {
 	for _, week := range slices.Backward(o.weeks) {
 		if week.decided < dateOf(day) {
@@ -67,7 +70,7 @@ func (o *officeDays) weekOn(day time.Time, usual officeWeek) officeWeek {
 	return usual
 }
 
-// due returns the closing time of the last working day that a version allows. The day of the receipt does not count.
+// due returns the closing time of the last working day that a version allows. The day of receipt does not count.
 func (m *standardModel) due(ward *wardModel, version int, receipt time.Time) time.Time {
 	day := midnightOf(receipt)
 	var week officeWeek
@@ -82,7 +85,7 @@ func (m *standardModel) due(ward *wardModel, version int, receipt time.Time) tim
 	return day.Add(time.Duration(ward.weekOn(day, week).closingHour) * time.Hour)
 }
 
-// covering returns the adoptions that are meant for a ward at an instant, and have not ended.
+// covering returns the adoptions that concern a ward at a given time and have not ended. They need not have started.
 func (m *standardModel) covering(ward *wardModel, at time.Time) []adoptionModel {
 	answersFor := func(name string) bool {
 		since, ok := ward.lineage[name]
@@ -103,7 +106,7 @@ func (m *standardModel) running(ward *wardModel, at time.Time) (version int) {
 	return version
 }
 
-// history returns the versions that a ward has run from a receipt until now.
+// history returns the versions that a ward has run from a time of receipt until now.
 func (m *standardModel) history(ward *wardModel, receipt, now time.Time) (versions []int) {
 	instants := slices.AppendSeq([]time.Time{receipt}, maps.Values(ward.lineage))
 	for _, a := range m.adoptions {
@@ -117,8 +120,9 @@ func (m *standardModel) history(ward *wardModel, receipt, now time.Time) (versio
 	return slices.Compact(versions)
 }
 
-// versionFor returns the version of a receipt that is entered now. A version gives way to the one that replaced it if
-// it is withdrawn, or if the ward last left it for a lower one.
+// versionFor returns the version for a case that was received earlier and is entered now. This is the version of the
+// time of receipt, unless that version is withdrawn or the ward last left it for a lower one. The version that replaced
+// it is then considered in the same way.
 func (m *standardModel) versionFor(ward *wardModel, receipt, now time.Time) int {
 	isAdopted := map[int]bool{}
 	for _, a := range m.covering(ward, now) {
@@ -133,12 +137,14 @@ func (m *standardModel) versionFor(ward *wardModel, receipt, now time.Time) int 
 	return filter(history, func(version int) bool { return isAdopted[version] && !isTakenBack[version] })[0]
 }
 
-// dependsOnPastPilot reports whether a ward had a pilot at an earlier receipt, or when its version was replaced.
+// dependsOnPastPilot reports whether a case that was received earlier gets another version in this ward than in a ward
+// that never had a pilot.
 func (m *standardModel) dependsOnPastPilot(ward *wardModel, receipt, now time.Time) bool {
 	return receipt.Before(now) && m.versionFor(ward, receipt, now) != m.versionFor(new(wardModel), receipt, now)
 }
 
-// adopt adds an adoption. It replaces the same one if that has yet to start.
+// adopt adds an adoption. It replaces an adoption of the same version for the same wards, if that one has not started
+// yet.
 func (m *standardModel) adopt(next adoptionModel, now time.Time) {
 	m.adoptions = slices.DeleteFunc(m.adoptions, func(a adoptionModel) bool {
 		return a.version == next.version && slices.Equal(a.wards, next.wards) && a.from.After(now)
@@ -166,7 +172,7 @@ func (m *standardModel) blocksSchedule(next adoptionModel, now time.Time) bool {
 	})
 }
 
-// withdraw gives an end to the adoptions of a version.
+// withdraw sets the end of all adoptions of a version that have not ended yet.
 func (m *standardModel) withdraw(version int, until, now time.Time) {
 	for i, a := range m.adoptions {
 		if a.version == version && !a.hasEnded(now) {
@@ -200,7 +206,7 @@ func (m *standardModel) isPilot(ward *wardModel, at time.Time) bool {
 	return m.running(ward, at) != m.running(new(wardModel), at)
 }
 
-// mayHaveOwnDays reports whether anything has ever set the ward's calendar apart.
+// mayHaveOwnDays reports whether the ward's calendar may differ from the province's.
 func (w *wardModel) mayHaveOwnDays() bool {
 	return len(w.daysOff)+len(w.weeks) > 0 || !w.joined.IsZero()
 }

@@ -23,7 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// keeper is the district that keeps the standard.
+// keeper is the district that owns the standard, which is the configuration that the wards follow.
 const keeper = "province"
 
 // The steps before and after each script of a province.
@@ -44,7 +44,7 @@ type province struct {
 	engine *engine.Engine
 	// down is the district that does not answer, or "".
 	down string
-	// failsOnPurpose is set while a change is to be killed, or to meet a planted fault.
+	// failsOnPurpose is set while a change is meant to fail, because its process is killed or a fault is injected.
 	failsOnPurpose bool
 
 	model standardModel
@@ -61,7 +61,8 @@ func playProvince(t *testing.T, steps script, plant func(*province)) (found *vio
 	disk := memory.New(memory.Config{Virtual: true})
 	p := &province{
 		t: t, ctx: t.Context(), disk: disk, faulty: storetest.NewFaulty(disk), centre: 1,
-		now:   begin.Add(30 * time.Second), // a receipt is stated in minutes, and so never ties with a step
+		// times of receipt are whole minutes, so they never equal the time of a step
+		now:   begin.Add(30 * time.Second),
 		model: standardModel{wards: map[string]*wardModel{}},
 	}
 	if plant != nil {
@@ -137,7 +138,8 @@ func (p *province) file(name string, replacements ...string) source.File {
 	return source.File{Name: name + ".yaml", Text: []byte(strings.NewReplacer(replacements...).Replace(string(text)))}
 }
 
-// officer returns a client. Ids end with their district, because a merger allows no namesakes.
+// officer returns a client for an officer. Officer IDs end with their district, because merged wards may not have an ID
+// in common.
 func (p *province) officer(district, name string) *engine.Client {
 	return p.engine.As(view.Identity{District: district, Officer: name + "-" + district})
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The senders of requests who are no officers.
+// The senders of requests other than officers.
 const (
 	anonymous = ""
 	// program is the service doing its own tasks, and applicant the service acting for an applicant.
@@ -23,11 +23,11 @@ const (
 	applicant = "applicant"
 )
 
-// request is an HTTP request in somebody's name.
+// request is an HTTP request. The field by names its sender.
 type request struct {
 	by, method, path string
 	header           map[string]string
-	// body is sent as a form if it is url.Values, as it is if it is []byte, and otherwise as JSON.
+	// body is sent as a form if it is url.Values, unchanged if it is []byte, and otherwise as JSON.
 	body any
 }
 
@@ -54,7 +54,7 @@ func (w *world) call(by, method, path string, body any) response {
 	return w.send(request{by: by, method: method, path: "/api/v1" + path, body: body})
 }
 
-// send makes a request. An officer whose session has ended signs in again. No request may fail on the server's side.
+// send makes a request, and fails on an unexpected server error. An officer whose session has ended signs in again.
 func (w *world) send(r request) response {
 	_, wasSignedIn := w.sessions[r.by]
 	got := w.sendOnce(r)
@@ -136,17 +136,18 @@ func (w *world) session(name string) string {
 type write struct {
 	request
 	step step
-	// label names the case that it opens or moves, and seen is that case as it was when the write was prepared.
+	// label names the case that the write opens or changes. The field seen is that case as it was when the write was
+	// prepared.
 	label string
 	seen  *view.CaseDetail
 	// offered is the option that the case listed for the completed form, or nil.
 	offered *view.Option
-	// markers are its personal values, by field.
+	// markers holds the personal values in the write, by field; see [world.marker].
 	markers map[string]string
-	// base and edited are the district file that its author exported, and the one that they send.
+	// base is the district file as its author exported it, and edited is the file that the author sends.
 	base, edited facts
 
-	// The rest is set when it is sent, in the step with this index.
+	// The remaining fields are set when the write is sent. The index is that of the sending step.
 	index      int
 	response   response
 	isAccepted bool
@@ -214,7 +215,7 @@ func drawHeld(w *world, d dice, s step) (step, bool) {
 	if name == "" {
 		return s, false
 	}
-	// A command is most likely to be accepted by mistake once its case has returned to the same state.
+	// A stale command is most likely to be wrongly accepted once its case has left the state and returned to it.
 	seen, now := deref(w.held[name].seen), deref(w.cases[w.held[name].label])
 	return s.with("held", name), seen.State == now.State && seen.Seq != now.Seq || d.oneIn(6)
 }
@@ -247,7 +248,8 @@ func (w *world) repeat(s step) {
 	}
 }
 
-// marker returns a personal value that can be recognised anywhere, and that no other step or field has.
+// marker returns a personal value that is unique to the current step and field, so that a search finds it wherever it
+// is stored or shown.
 func (w *world) marker(field string) string {
 	return fmt.Sprintf("secret%d%sx", w.index+1, strings.ReplaceAll(field, "_", ""))
 }

@@ -9,13 +9,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// requiredOpinion: no result is issued while an opinion that the facts require was never asked for. A request counts
-// only if it was opened, and has been neither replaced nor recalled.
+// requiredOpinion: a result is issued only if every opinion that the case's data require has been requested. A request
+// counts only if it was opened, and has been neither replaced nor recalled.
 type requiredOpinion struct{}
 
 func (*requiredOpinion) afterStep(w *world) {
 	for _, label := range w.labelsOf(func(c *view.CaseDetail) bool { return c.Procedure == "certificate" && c.State == "done" }) {
-		// Later on, a correction may change the facts.
+		// Check only in the step that signs the case, because a later correction may change its data.
 		isSigned := slices.ContainsFunc(w.newEntries(label), func(e view.Entry) bool { return e.Kind == journal.Moved && e.To == "done" })
 		if !isSigned || w.isUnapproved { // a database that is not approved opens no request
 			continue
@@ -41,7 +41,8 @@ func opinionsRequiredBy(w *world, c *view.CaseDetail) []string {
 	return []string{"water"}
 }
 
-// wasAsked reports whether a case had a request with a name when it ended. Its ending recalls one that is still open.
+// wasAsked reports whether a case had a request with the given name when it ended. Ending a case recalls any request
+// that is still open.
 func wasAsked(w *world, c *view.CaseDetail, name string) bool {
 	return slices.ContainsFunc(c.Children, func(child view.Child) bool {
 		own := w.cases[w.labels[child.ID]]

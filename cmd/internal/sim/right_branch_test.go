@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// rightBranch: a case whose value is corrected beforehand reaches no result without the steps that the right value
+// rightBranch: if a value is corrected before the result, the case still passes the steps that the corrected value
 // requires. In the town, a permit for two floors or more must be signed, and cannot be waived.
 type rightBranch struct{}
 

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// isAskedIn reports whether a version of the project has a request with a name.
+// isAskedIn reports whether a version of the procedure "project" declares a request with the given name.
 func isAskedIn(version int, name string) bool { return name != "roads" || version < 3 }
 
 // The events that drawRound draws in a project and in its children. One that is listed twice is drawn more often.

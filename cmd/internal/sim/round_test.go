@@ -9,24 +9,27 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// inquiry is a request to another office, which is a child case, as the journals tell of it.
+// inquiry models a request to another office, which is a child case. It is built from the journals.
 type inquiry struct {
 	journal.ChildRequest
 	label string
-	// asked is the parent's entry that made the request, and ended is the one that recorded its end, or 0.
+	// asked is the number of the parent's entry that made the request. The field ended is the number of the entry that
+	// recorded its end, or 0.
 	asked, ended int64
 	outcome      procedure.Outcome
-	// ending is the move that ended it, from the child's own journal.
+	// ending is the transition that ended the request, from the child's own journal.
 	ending view.Entry
-	// isDropped is set once the move that made the request is undone, or the steps are taken from their office.
+	// isDropped is set once the transition that made the request is undone, or the requested steps are taken away from
+	// their office.
 	isDropped bool
 	// isWithdrawn is set once an officer has recalled the request.
 	isWithdrawn bool
-	// doubted is the entry that recorded a false ending on which the parent has acted, until the parent returns. Otherwise it is 0.
+	// doubted is set if the parent has acted on an ending of the request that was later undone. It is the number of the
+	// entry that recorded that ending. It is reset to 0 when the parent is rolled back.
 	doubted int64
-	// isDeclined is set once the head has decided that the parent does not return for that false ending.
+	// isDeclined is set once the head has decided not to roll the parent back for that undone ending.
 	isDeclined bool
-	// wasReopenedLate is set if its office reopened it when it was not current.
+	// wasReopenedLate is set if the office reopened the request when it was no longer the current one.
 	wasReopenedLate bool
 }
 
@@ -59,7 +62,8 @@ type rounds struct {
 	version int
 	// office is the other office at which the parent is, or zero.
 	office journal.Office
-	// pending is the request about which the head was last asked, or nil if the last correction was another.
+	// pending is the request whose reopening the head was last asked to decide on. It is nil if the last correction was
+	// about something else.
 	pending *inquiry
 }
 
@@ -120,8 +124,9 @@ func (r *rounds) apply(w *world, e *journal.Entry) {
 	}
 }
 
-// dropReplacedSteps drops the requests for the steps of the current visit if an entry takes those from their office: it
-// moves the case on before they are done, names another office, or asks for them again.
+// dropReplacedSteps drops the requests for another office's steps in the current state visit, if the entry takes those
+// steps away from that office. An entry does so if it moves the case on before the steps are done, names another
+// office, or requests the steps again.
 func (r *rounds) dropReplacedSteps(e *journal.Entry) {
 	steps := filter(r.inquiries, func(q *inquiry) bool { return q.IsSteps && r.isOfThisVisit(q) })
 	isOpen := slices.ContainsFunc(steps, func(q *inquiry) bool { return r.isCurrent(q) && q.ended == 0 })
@@ -135,8 +140,8 @@ func (r *rounds) dropReplacedSteps(e *journal.Entry) {
 	}
 }
 
-// undoFrom undoes the moves from an entry on. The requests that they made are dropped, and those that they had
-// recalled are open again.
+// undoFrom undoes the transitions from entry seq on. The requests that they made are dropped, and the requests that
+// they recalled are open again.
 func (r *rounds) undoFrom(seq int64) {
 	r.visits = filter(r.visits, func(visit int64) bool { return visit < seq })
 	for _, q := range r.inquiries {
@@ -179,8 +184,9 @@ func (r *rounds) isHeeded(q *inquiry) bool {
 	return r.isCurrent(q) && q.doubted == 0
 }
 
-// awaited returns the requests that keep a move after all children from being taken. Steps are not among them:
-// their answer is a move of their own state, and no such move in the town has a condition that could read it.
+// awaited returns the requests that still block a transition with "after: all children". Requests for steps are left
+// out. Their answer triggers a transition of their own state, and in the town no such transition has a guard that could
+// read the answer.
 func (r *rounds) awaited() []*inquiry {
 	return filter(r.inquiries, func(q *inquiry) bool {
 		return r.isCurrent(q) && !q.IsSteps && (q.ended == 0 || q.awaitsHead())

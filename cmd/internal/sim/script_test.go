@@ -11,8 +11,8 @@ import (
 	"time"
 )
 
-// step is one line of a script: the name of an action, and its arguments as key=value. It is complete, so playing it
-// draws no random choice. An example is "move case=1 by=dung event=submit via=page".
+// step is one line of a script: the name of an action, and its arguments as key=value. It contains all its choices, so
+// playing it involves no randomness. An example is "move case=1 by=dung event=submit via=page".
 type step string
 
 // skip takes the place of a step that a paired run leaves out. It takes as long as any other.
@@ -52,8 +52,8 @@ func (s step) with(key string, value any) step {
 	return s
 }
 
-// script is the steps of a run. The same script always has the same effect. A step that is refused, or whose case does
-// not exist, has none, so any part of a script is a script too.
+// script is the list of steps of a run. The same script always has the same effect. A step has no effect if it is
+// refused or its case does not exist, so any subset of a script can be played too.
 type script []step
 
 // parseScript reads one step from each line. It ignores blank lines, and comments that begin with "#".

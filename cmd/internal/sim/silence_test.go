@@ -9,11 +9,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// silence: no silence that counts as agreement falls within a suspension of the asking case. Nor does it come after a
-// suspension of which the request never heard, and whose time the office has therefore lost.
+// silence: if an office's failure to answer counts as agreement, its time does not run out while the asking case is
+// suspended. Nor does its silence count if the request was never notified of a suspension, because the office has then
+// lost that time.
 type silence struct{}
 
-// suspension is a period in which a case was suspended. One that lasts ends at the present.
+// suspension is a period in which a case was suspended. If the case is still suspended, the period ends now.
 type suspension struct{ from, to time.Time }
 
 func (*silence) afterStep(w *world) {
@@ -46,7 +47,7 @@ func suspensionsOf(w *world, c *view.CaseDetail) (all []suspension) {
 	return all
 }
 
-// checkSilence checks a request whose silence counts against the suspensions of its case.
+// checkSilence compares a request whose silence counted as agreement with the suspensions of its parent case.
 func checkSilence(w *world, label string, suspensions []suspension) {
 	request := w.cases[label]
 	if request.Ended == nil { // it was reopened, and its case has yet to learn of that
@@ -64,7 +65,8 @@ func checkSilence(w *world, label string, suspensions []suspension) {
 		}
 	}
 
-	// A request that has answered or was recalled is not told, so one that was reopened may have missed a suspension.
+	// A request that has answered or was recalled is not notified of suspensions, so a reopened request may have missed
+	// one.
 	wasReopened := slices.ContainsFunc(request.History, func(e view.Entry) bool { return e.Kind == journal.Reopened })
 	heard := filter(request.History, func(e view.Entry) bool { return e.Event == journal.EventParentSuspended })
 	if len(heard) < sent && !wasReopened {

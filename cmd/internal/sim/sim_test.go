@@ -31,7 +31,7 @@ const (
 	shortRuns = 6
 	// shrinkTime is how long a script is shrunk at most.
 	shrinkTime = 2 * time.Minute
-	// coveringRuns is the number of runs in which everything must have occurred.
+	// coveringRuns is the number of runs after which a gap in the coverage is a failure.
 	coveringRuns = 1500
 )
 
@@ -124,8 +124,9 @@ func seeds(t *testing.T) iter.Seq[uint64] {
 	}
 }
 
-// TestSimulation plays a script for each of many seeds. It goes on after a violation, and reports each kind once.
-// A long run also plays testdata/rare, which has what fewer than one seed in a hundred reaches.
+// TestSimulation plays a script for each of many seeds. It goes on after a violation, and reports each kind once. A
+// long run also plays the scripts in testdata/rare, which cover situations that fewer than one seed in a hundred
+// reaches.
 func TestSimulation(t *testing.T) {
 	var c *coverage
 	if timeSetting != "" {

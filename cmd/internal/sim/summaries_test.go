@@ -8,17 +8,18 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// quarter is how long time alone may leave the findings in lists out of date.
+// quarter is how long the findings in lists may be out of date when nothing happens but the passing of time.
 const quarter = 15 * time.Minute
 
 // summaries: after a quarter of an hour, the findings that are stored for lists are those that the cases show.
 type summaries struct{}
 
-// A wait makes the checks, because it may make many.
+// The checks are made by the action "wait" instead, because one wait may need many of them.
 func (*summaries) afterStep(*world) {}
 func (*summaries) atEnd(*world)     {}
 
-// renewSummaries has the summaries written, and checks them. They must not have been written for a quarter of an hour.
+// renewSummaries runs the background work that writes the case summaries, and checks them. Call it only if they were
+// last written at least a quarter of an hour ago.
 func (w *world) renewSummaries() {
 	w.checkBackground(w.engine.RunOnce(w.ctx))
 	if w.invariants["summaries"] != nil && !w.guard("summaries", w.compareSummaries) {

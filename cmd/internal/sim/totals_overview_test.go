@@ -16,13 +16,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// counted is what the figures of the overview must make of one case.
+// counted says how one case must be counted in the figures of the overview.
 type counted struct {
 	number                string
 	isOverdue, isStepLate bool
 }
 
-// countedCases returns the cases of a ward's lineage.
+// countedCases returns the cases of a ward and of the wards that were merged into it.
 func countedCases(w *world, ward string, details []view.CaseDetail) (all []counted) {
 	for _, c := range details {
 		if w.answersFor(c.District).District != ward {
@@ -33,7 +33,7 @@ func countedCases(w *world, ward string, details []view.CaseDetail) (all []count
 	return all
 }
 
-// selects reports whether a case is behind the figure whose link has a query.
+// selects reports whether the case counts in the figure whose link has the query q.
 func (c *counted) selects(q url.Values) bool {
 	if q.Has("result_overdue") || q.Has("step_late") {
 		return c.isOverdue && c.isStepLate == q.Has("step_late")
@@ -82,7 +82,8 @@ func checkOverview(w *world, details []view.CaseDetail) {
 	}
 }
 
-// checkOverviewPage opens each figure of a ward's page. Those that [counted] knows nothing of are compared only with their lists.
+// checkOverviewPage follows the link of each figure on a ward's page. A figure that [counted] does not model is
+// compared only with the list that its link opens.
 func checkOverviewPage(w *world, ward string, behind func(query string) []string) {
 	page := w.get(cityAuditor, "/city?district="+ward).Body.String()
 	for _, link := range figureLink.FindAllStringSubmatch(page, -1) {

@@ -37,8 +37,8 @@ func (*transfer) afterStep(w *world) {
 
 func (*transfer) atEnd(*world) {}
 
-// labelSuccessor gives a new case the label of the one that was transferred, if any, followed by "t". Its values are
-// copies, which outlive their erasure from the earlier case.
+// labelSuccessor labels a new case that a transfer has opened: it appends "t" to the label of the transferred case. It
+// also notes that the personal values were copied, because the copies survive an erasure in the earlier case.
 func (w *world) labelSuccessor(id string) {
 	w.fold(id, func(e *journal.Entry, _ *casefile.Case) {
 		if !e.OpensSuccessor() {

@@ -11,8 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// wall: of the other ward's cases, a desk finds only those that it took in, and it only opens them and moves them
-// while they wait for the applicant. The list of the cases that a ward took in is complete.
+// wall: a desk may take in an application for the other ward. It finds only those of the other ward's cases that it
+// took in. After opening such a case, it can act on it only while the case waits for the applicant. The list of the
+// cases that a ward took in is complete.
 type wall struct{}
 
 func (*wall) afterStep(w *world) {

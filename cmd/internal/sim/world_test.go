@@ -42,7 +42,8 @@ const (
 // begin is the time of the first step, a Monday at nine. The districts were loaded two weeks before.
 var begin = time.Date(2026, 11, 16, 9, 0, 0, 0, time.FixedZone("", 7*60*60))
 
-// world is one run: a server, its peers, and what the harness remembers of them.
+// world is the state of one simulation run: a server, its peers (the outside systems), and what the harness remembers
+// of them.
 type world struct {
 	t      *testing.T
 	ctx    context.Context
@@ -56,7 +57,7 @@ type world struct {
 	receiver *receiver
 	worker   mode
 	witness  folder.Checkpoints
-	// fault is that of the deliveries between cases. Only a step "delay" has one.
+	// fault is the fault that is injected into the deliveries between cases. It is set only during a step "delay".
 	fault fault
 
 	swarm swarm
@@ -65,9 +66,10 @@ type world struct {
 	index int
 	// times are when each step began.
 	times []time.Time
-	// surviving are the indexes of the steps whose effects the database has. A restore takes it back to those of the backup.
+	// surviving holds the indexes of the steps whose effects are in the database. A restore resets it to the steps in
+	// the backup.
 	surviving []int
-	// flawless is the index of the step whose mistake a paired run does not make, or -1.
+	// flawless is set in a paired run to the index of a step that is played without its mistake. Otherwise it is -1.
 	flawless int
 	// draws counts the seeds that this step has derived for each purpose.
 	draws map[string]int
@@ -255,8 +257,8 @@ func (w *world) step() step { return w.steps[w.index] }
 // survives reports whether the database still has the effects of a step.
 func (w *world) survives(index int) bool { return slices.Contains(w.surviving, index) }
 
-// pair plays other steps in a world of its own, without invariants or an ending, and calls compare with it. In the
-// step with the index flawless, nobody makes a mistake.
+// pair makes a paired run: it plays steps in a second world, and passes that world to compare. It checks no invariants
+// and does not play the ending. The step with the index flawless is played without its mistake.
 func (w *world) pair(steps script, flawless int, compare func(pair *world)) {
 	pair := newWorld(w.t, nil)
 	defer pair.close()
@@ -295,7 +297,8 @@ func (w *world) checkBackground(err error) {
 	}
 }
 
-// isExpected reports whether each cause of an error is a planFailure, or the fault that deliveries have now.
+// isExpected reports whether each cause of an error matches planFailure, or is the delivery fault that is currently
+// injected.
 func (w *world) isExpected(err error) bool {
 	cause := errors.Unwrap(err)
 	switch outer := err.(type) { // each level is examined by itself
@@ -373,7 +376,8 @@ func (w *world) newEntries(label string) []view.Entry {
 
 func isConfidential(c *view.CaseDetail) bool { return c.Procedure == "complaint" }
 
-// answersFor returns the district that answers for the cases of another, which differs after a merger.
+// answersFor returns the district that is now responsible for a district's cases: the district itself, or its successor
+// after a merger.
 func (w *world) answersFor(district string) *view.District {
 	if d := w.districts[district]; d != nil && d.ContinuedBy == "" {
 		return d

@@ -21,7 +21,7 @@ func sample(t testing.TB) checkpoint.Signed {
 	return s
 }
 
-// Witnesses keep seals for years, so neither the form nor the derivation of the key may change.
+// Witnesses keep checkpoints for years, so neither the format nor the derivation of the key may change.
 func TestCheckpointFormatAndKeyDerivationAreStable(t *testing.T) {
 	const want = `motcua/xa-a
 412
@@ -68,7 +68,7 @@ func TestPastedCheckpointsAreParsed(t *testing.T) {
 	}
 }
 
-// No text makes the parser panic, and whatever it accepts is a seal that was signed.
+// No text makes the parser panic, and whatever it accepts is a checkpoint that was signed.
 func FuzzParse(f *testing.F) {
 	s := sample(f)
 	f.Add(s.Text)

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/notification/outbound"
 )
 
-// recipients is a gateway that keeps to whom it has sent.
+// recipients is a notification sender that records the officers to whom it has sent.
 type recipients []string
 
 func (r *recipients) SendNotification(_ context.Context, n outbound.Notification) error {

@@ -248,8 +248,8 @@ func TestWeakPasswordsAreRefused(t *testing.T) {
 	}
 }
 
-// The administrator of a continued district could have set a password for any id, also for
-// one that belongs to someone else in the new ward.
+// The administrator of a merged district could have set a password for any officer ID, even one that belongs to
+// somebody else in the new ward.
 func TestPasswordDoesNotCarryOverMerger(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
@@ -392,7 +392,8 @@ func TestInvitationIsRevokedWhenIssuerLosesPermission(t *testing.T) {
 	}
 }
 
-// An officer who audits another district has a sign-in that is good there, too.
+// An officer who audits another district can use their sign-in there too, so the ward's administrator may not invite
+// them.
 func TestAnInvitationEndsWhenItsOfficerBecomesADelegate(t *testing.T) {
 	o := newOffice(t)
 	o.load(replaced(ward, "roles:\n", "  control: {title: Kiểm soát | Control, officers: {linh: [auditor]}}\nroles:\n"))
@@ -422,7 +423,8 @@ func TestAFirstPasswordEndsOnlyTokensFromBeforeAMerger(t *testing.T) {
 	}
 }
 
-// After long downtime the engine doubts the clock, and the administrator's phone does not.
+// After a long downtime, the engine does not trust its clock. The code from the administrator's phone must work all the
+// same.
 func TestAdministratorCanSignInWhileClockIsUntrusted(t *testing.T) {
 	now := monday
 	clock := func() time.Time { return now }

@@ -50,7 +50,7 @@ func TestGuessesAtAReceiptDoNotLockItsHolderOut(t *testing.T) {
 	}
 	expect(nil, "SO-XD-260302-0002", "198.51.100.3", nil)
 
-	// No number of addresses gets more than the reserve of 10,000.
+	// However many addresses guess, together they get no more than the reserve of 10,000 attempts.
 	for i := range 1999 {
 		guess(fmt.Sprintf("2001:db8:%x::1", i), 5)
 	}

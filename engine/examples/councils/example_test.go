@@ -34,7 +34,7 @@ func Example() {
 	alice := eng.As(view.Identity{District: "ash", Officer: "alice"})
 	bob := eng.As(view.Identity{District: "birch", Officer: "bob"})
 
-	// Ash receives a request that is Birch's to answer.
+	// Ash receives a request that Birch must answer.
 	subject := engine.Command{Input: map[string]any{"subject": "Potholes in Birch Lane"}}
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "request", Key: "ASH-17", Command: subject})
 	check(err)
@@ -44,7 +44,7 @@ func Example() {
 	})
 	check(err)
 
-	// Ash receives a second request, and leaves it lying.
+	// Ash receives a second request, and does nothing about it.
 	subject = engine.Command{Input: map[string]any{"subject": "Street lights in Birch Square"}}
 	_, err = alice.OpenCase(ctx, engine.Opening{Procedure: "request", Key: "ASH-18", Command: subject})
 	check(err)
@@ -55,7 +55,8 @@ func Example() {
 		fmt.Printf("Bob has %s: %s, due %s\n", c.Application.Key, c.Subject, view.FormatDue(*c.Result.Due, c.Zone))
 	}
 
-	// The key names Alice's ended case for her, and its successor for Bob, who answers four days late.
+	// For Alice, the key names the case that ended with the transfer. For Bob, it names the successor in Birch. He
+	// answers four days late.
 	check(eng.Advance(ctx, time.Date(2026, time.July, 3, 10, 0, 0, 0, time.UTC)))
 	_, err = alice.Do(ctx, "ASH-17", engine.Command{Event: "disclose"})
 	fmt.Println("Alice is refused:", errors.Is(err, errs.ErrRefused))

@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// A plugin is given to Open, and the methods of a feature are reached through a client.
+// To use an optional feature, pass its plugin to Open, and call its methods through a client.
 func Example_features() {
 	ctx, db := context.Background(), memory.New(memory.Config{Virtual: true})
 	eng, err := engine.Open(ctx, engine.Config{

@@ -21,7 +21,7 @@ import (
 //go:embed german.txt
 var sentences string
 
-// german words responses from their codes and arguments, without reading a message of the engine.
+// german renders responses in German from their codes and arguments, without using the engine's own messages.
 type german struct{ zone calendar.Zone }
 
 // tr returns the sentence for a key, with each {argument} filled in.
@@ -121,8 +121,8 @@ var quotedName = regexp.MustCompile("`(\\w+)`")
 // setString sets a field whose type is a kind of string.
 func setString[T ~string](field *T, value string) { *field = T(value) }
 
-// Each code of the reference is worded from the arguments that the reference lists for it. The tests of package
-// view check that those are the arguments which the engine gives.
+// Each code in the reference is rendered from the arguments that the reference lists for it. The tests of package view
+// check that the engine gives those arguments.
 func TestEveryMessageCodeCanBeRenderedInGerman(t *testing.T) {
 	text, err := os.ReadFile("../../../cmd/motcua/docs/reference/codes.md")
 	check(t, err)

@@ -141,7 +141,7 @@ func TestServiceRunsOnSQLite(t *testing.T) {
 
 func TestServiceRunsOnPostgreSQL(t *testing.T) { runUntilNotified(t, pgtest.Start(t)) }
 
-// runUntilNotified runs the program on the real clock, until the worker's move has reached the subscriber.
+// runUntilNotified runs the program on the real clock, until the worker's transition has reached the subscriber.
 func runUntilNotified(t *testing.T, url string) {
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()

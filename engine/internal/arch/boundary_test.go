@@ -13,7 +13,8 @@ import (
 // parts are the folders whose packages make up the inside of the engine.
 var parts = []string{"engine/internal/core", "engine/internal/node"}
 
-// embedderPackages are those whose documentation an embedder reads, so it names nothing internal.
+// embedderPackages lists the packages whose documentation is read by those who embed the engine. That documentation
+// must name nothing internal.
 var embedderPackages = slices.Concat([]string{"engine", "engine/auth", "engine/errs", "engine/view"}, features)
 
 // checkNoBackDoor reports what lets code be reached without an import that shows it: a function init, or a variable of
@@ -85,7 +86,8 @@ func checkNamesNothingInternal(info *types.Info, tree *ast.File, report reporter
 
 var readingList = regexp.MustCompile(`(?s)# Reading the code\n.*?\n# `)
 
-// checkPromised reports each exported alias, and each exported name that leads to a struct of the kernel.
+// checkPromised reports each exported alias, and each exported name that leads to a struct of package journal, casefile
+// or decider.
 func checkPromised(info *types.Info, tree *ast.File, report reporter) {
 	check := func(name *ast.Ident) {
 		declared := info.Defs[name]

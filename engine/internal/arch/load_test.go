@@ -28,7 +28,7 @@ const root = "../../.."
 // positions holds every parsed file under its path from root.
 var positions = token.NewFileSet()
 
-// pkg is a package of the module, or a planted one.
+// pkg is a package of the module, or one that a test has invented to break a rule.
 type pkg struct {
 	dir        string      // relative to root
 	files      []*ast.File // without tests

@@ -21,7 +21,8 @@ func Example() {
 	second := &attachment.Marked{Attachments: shared, Items: db}
 	third := &attachment.Marked{Attachments: new(memory.Attachments), Items: db}
 
-	// The first leaves a mark among its files, and records the mark's name in the store.
+	// The first engine writes a mark, which is a small file, to its attachment storage, and records the mark's name in
+	// the store.
 	if err := first.Mark(ctx, rand.Reader, false); err != nil {
 		log.Fatal(err)
 	}

@@ -32,8 +32,8 @@ var tightLicence = edited(licence,
 	"assessed:", "prolong: {needs: [reason], at_most: 2, extends: {legal: 2 working days}}\n      assessed:",
 )
 
-// Walks are dense with corrections, closures and migrations. MOTCUA_NEW_WALKS asks for that many with new seeds.
-// To repeat one of those, add its seed to the list.
+// Each walk is a random history with many corrections, closures and migrations. MOTCUA_NEW_WALKS=N runs N walks with
+// new seeds. To repeat one of those, add its seed to the list.
 func TestReadersAgreeOnWalks(t *testing.T) {
 	first, walks := 0, 20
 	if asked := os.Getenv("MOTCUA_NEW_WALKS"); asked != "" {
@@ -193,13 +193,14 @@ func (w *walker) migrate(total string, at time.Time) bool {
 
 func (w *walker) reload() {
 	file := edited(wardFile, "version: 1", fmt.Sprint("version: ", w.version))
-	// Only a file with the base of an export can withdraw a closure.
+	// Only a file with the merge base of an export can withdraw a closure.
 	exported, err := admin.For(w.engine.Operator().InDistrict("ward")).DistrictFile(w.t.Context())
 	w.must(err)
 	w.load(file + "base: " + exported.Base + "\nclosures: [" + strings.Join(w.closures, ", ") + "]\n")
 }
 
-// try sends a command, and reports whether it was accepted. It has corrections confirmed, except those of dao.
+// try sends a command, and reports whether it was accepted. A head then confirms any correction, unless dao has made
+// it.
 func (w *walker) try(command string) bool {
 	id := w.id
 	if err := w.do(command); err != nil {

@@ -68,7 +68,8 @@ func TestReenteredStepIsDueWhenItsTimeBudgetIsUsedUp(t *testing.T) {
 	}
 }
 
-// wantEarlierVisits checks how a case explains the little time that its step has.
+// wantEarlierVisits checks the sentence in which a case explains that earlier visits have used up part of its step's
+// time.
 func (w *ward) wantEarlierVisits(id, want string) {
 	w.t.Helper()
 	c, err := w.engine.Operator().InDistrict("ward").InLanguage("en").Case(w.t.Context(), id)
@@ -157,8 +158,8 @@ states:
 	return text + "  end: {title: End, outcome: done}\n"
 }
 
-// punctualBreakdown returns the account of a case of a generated procedure, in which every due date was met. It decides
-// the commands itself, because an engine has only the latest edition of the rules.
+// punctualBreakdown returns the time breakdown of a case of a generated procedure, in which every due date was met. It
+// decides the commands itself, because an engine has only the latest edition of the rules.
 func punctualBreakdown(t *rapid.T, edition int) *attribution.Breakdown {
 	w := newWard(t, drawProcedure(t), wardFile)
 	w.play("0 em open office=other")

@@ -63,7 +63,7 @@ func TestASupplementStartsEveryStepAfresh(t *testing.T) {
 		46 binh ask lacks=plan reason
 		101 em supplied plan
 		191 binh submit`)
-	// The first run was punctual, so its excess is no share.
+	// The timer's first run ended in time, so the overrun in that run is no share of the lateness.
 	w.want(`
 		check 4/8
 		examine 42/32: binh 10
@@ -237,7 +237,7 @@ func TestTheTimeAfterAMistakenEndingBelongsToTheUnitThatEndedTheCase(t *testing.
 		late 6: desk 52 (90%), binh 6 (10%)`)
 }
 
-// The ending closes the request to Roads, so that office does not answer for the time until the reopening.
+// Ending the case closes the request to Roads, so that office is not charged the time until the reopening.
 func TestAWaitForRequestsGoesOnAfterAReopening(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
@@ -303,7 +303,7 @@ func TestAReplacementBeginsWithTheTimeOfTheVoidedCase(t *testing.T) {
 			77 head correction.confirm
 			87 em open
 			89`)
-		// The excess of 20 is divided as 50 to 2.
+		// The overrun of 20 is divided as 50 to 2.
 		w.want(`
 			check 7/8
 			examine 52/32: binh 18, land 1.23, works 0.77

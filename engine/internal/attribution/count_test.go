@@ -7,8 +7,9 @@ import (
 	"slices"
 )
 
-// This file counts the time of a case minute by minute, as a leader with a tally sheet would. It uses nothing of the
-// account, of package history or of the calendar, and reads no journal: the generator tells it what it has done.
+// This file is a reference implementation that counts the time of a case minute by minute, as on a tally sheet. It uses
+// neither the time breakdown, package history nor the calendar. It reads no journal: the generator records on the sheet
+// what it has done.
 
 // minute is one working minute of a case.
 type minute struct {
@@ -21,7 +22,7 @@ type minute struct {
 	gap   int
 	// run is the run of the case timer, or 0 if the timer stood still. extension is what had been added to it by then.
 	run, extension int
-	// endsInPass is set if the holder forwarded or released the case after this minute.
+	// endsInPass is set if the assignee forwarded or released the case after this minute.
 	endsInPass bool
 }
 
@@ -77,7 +78,7 @@ func (t tally) spread(amount float64, weights tally) {
 	}
 }
 
-// ruled returns a minute as the rulings leave it.
+// ruled returns a minute after the rulings have been applied to it.
 func (s *sheet) ruled(m minute) minute {
 	if m.reason == "waiting" || m.reason == "asked" || m.reason == "backlog" {
 		return m
@@ -95,7 +96,7 @@ func (s *sheet) ruled(m minute) minute {
 	return m
 }
 
-// rows sorts the minutes before a given one into their rows.
+// rows groups the minutes before end into the rows of a time breakdown.
 func (s *sheet) rows(end int) map[any][]minute {
 	type stepOfRun struct {
 		step string
@@ -120,7 +121,7 @@ func (s *sheet) rows(end int) map[any][]minute {
 	return rows
 }
 
-// chargesOf divides the excess of a row. Officers are named only if namesOfficers is set.
+// chargesOf divides the overrun of a row among the parties. Officers are named only if namesOfficers is set.
 func (s *sheet) chargesOf(row []minute, namesOfficers bool) tally {
 	if row[0].reason == "asked" {
 		return s.chargesOfWait(row)
@@ -168,7 +169,8 @@ func (s *sheet) chargesOf(row []minute, namesOfficers bool) tally {
 	return charges
 }
 
-// minutesCovered counts the minutes of a row that are within its allowance. A late extension covers no earlier minute.
+// minutesCovered counts the minutes of a row that are within its time budget. A late extension covers no earlier
+// minute.
 func (s *sheet) minutesCovered(row []minute, allowed int) (n int) {
 	late := slices.DeleteFunc(slices.Clone(s.grants), s.isTimely)
 	for i, m := range row[:min(allowed, len(row))] {
@@ -182,7 +184,8 @@ func (s *sheet) minutesCovered(row []minute, allowed int) (n int) {
 	return n
 }
 
-// isTimely reports whether an extension came by the due date. The start of a session is after the end of the last one.
+// isTimely reports whether an extension came by the due date. If the limit ran out at the end of a session, the start
+// of the next session is too late.
 func (s *sheet) isTimely(g grant) bool {
 	used := 0
 	for _, m := range s.minutes {
@@ -193,7 +196,7 @@ func (s *sheet) isTimely(g grant) bool {
 	return used < g.limit || (used == g.limit && g.at%minutesPerSession != 0)
 }
 
-// chargesOfWait divides the excess of a wait for requests.
+// chargesOfWait divides the overrun of a wait for requests.
 func (s *sheet) chargesOfWait(row []minute) tally {
 	end := row[len(row)-1].at + 1
 
@@ -235,7 +238,7 @@ func (s *sheet) chargesOfWait(row []minute) tally {
 	return charges
 }
 
-// result is what the count and the account must agree on, in minutes.
+// result holds the figures on which the reference count and the time breakdown must agree, in minutes.
 type result struct {
 	// Spans is the time by reason and party.
 	Spans           tally
@@ -263,7 +266,7 @@ func (s *sheet) count(end, limit int) result {
 		r.Spans[m.reason+" "+m.party]++
 	}
 
-	// The minutes after an extension that was kept had no part in the lateness before it.
+	// If an extended limit was met, the minutes after that extension did not cause the earlier lateness.
 	isUnderMissedLimit := func(m minute) bool {
 		extension, isMissed := lastMissed[m.run]
 		return isMissed && m.extension <= extension
@@ -281,8 +284,8 @@ func (s *sheet) count(end, limit int) result {
 	return r
 }
 
-// differences lists where an account and the count disagree. The account rounds each part of a division to a second,
-// so a quarter of a minute is tolerated.
+// differences lists where a time breakdown and the reference count disagree. The breakdown rounds each part of a
+// division to a second, so a quarter of a minute is tolerated.
 func differences(got, want result) (all []string) {
 	compare := func(what string, got, want tally) {
 		parties := maps.Clone(got)

@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Binh keeps a case for 60 working hours in a step that is allowed 32, and then it lies with Cuc for 30. He answers for
-// what he alone held beyond the allowance, and their unit for the remainder.
+// Binh keeps a case for 60 working hours in a step with a time budget of 32, and Cuc then has it for 30. Binh is
+// charged the hours by which he alone exceeded the budget. Their unit is charged the rest of the overrun.
 func Example() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{Virtual: true})

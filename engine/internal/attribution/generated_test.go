@@ -143,8 +143,8 @@ func (g *generator) correct(command string) bool {
 	return true
 }
 
-// pass moves the clock on, and returns the minute that it has left. It does not stop at the start of a session, where a
-// case could be late by no working time.
+// pass advances the clock, and returns the minute at which it stood before. It never stops at the start of a session,
+// because a case could then be late by zero working time.
 func (g *generator) pass(minutes int) (from int) {
 	from = g.now
 	g.now += minutes
@@ -203,7 +203,8 @@ func (g *generator) noteRequests(at int) {
 // opinion is the only visit of every request.
 var opinion = &visit{step: "asked", allowed: 24 * 60}
 
-// noteGap puts minutes in which the journal showed nobody at work on the sheet, in place of any that it has.
+// noteGap records a gap on the sheet: a period in which the journal showed nobody at work. The gap replaces any minutes
+// that the sheet already has for that period.
 func (g *generator) noteGap(from, to int, reason, party string, run int) {
 	g.gaps++
 	var gap []minute
@@ -334,7 +335,7 @@ func (g *generator) assign() {
 	}
 }
 
-// notePass marks the last minute that the visit has used of its allowance.
+// notePass sets endsInPass on the last minute that the visit has used of its time budget.
 func (g *generator) notePass() {
 	for i, m := range slices.Backward(g.sheet.minutes) {
 		if m.visit == g.visit && m.reason != "waiting" {
@@ -410,7 +411,7 @@ func (g *generator) loadWard() {
 	}
 }
 
-// takeBack makes a move, and tries to take it back a few minutes later.
+// takeBack takes a transition, and tries to take it back a few minutes later.
 func (g *generator) takeBack() {
 	command := map[string]string{"check": "pass unit=land", "examine": "submit", "sign": "sign"}[g.visit.step]
 	actor := g.actor()
@@ -468,7 +469,7 @@ func (g *generator) void() {
 	g.did["void"] = true
 }
 
-// stateEarlierReceipt dates the receipt back once, unless the case has been replaced.
+// stateEarlierReceipt backdates the time of receipt once, unless the case has been replaced.
 func (g *generator) stateEarlierReceipt() {
 	if g.did["earlier receipt"] || g.did["void"] {
 		return
@@ -568,7 +569,7 @@ func generate(t *rapid.T) *generator {
 	return g
 }
 
-// resultOf returns an account in the terms of the count.
+// resultOf converts a time breakdown into the figures of the reference count.
 func resultOf(a *attribution.Breakdown) result {
 	name := func(p attribution.Party) string {
 		if p.Officer != "" {

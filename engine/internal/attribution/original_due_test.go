@@ -40,8 +40,8 @@ func originalDueFor89(t *testing.T) *ward {
 	return w
 }
 
-// wantOriginalDue compares the first promise, written as "hour status, hours voucher, …", and checks that only the
-// list of its status has the case.
+// wantOriginalDue checks the original due date and its postponements, written as "hour status, hours attester, …". It
+// also checks that a list which is filtered by status has the case only for that status.
 func (w *ward) wantOriginalDue(want string) {
 	w.t.Helper()
 	client := w.engine.Operator().InDistrict("ward")
@@ -121,7 +121,8 @@ func TestCorrectedReceiptKeepsEarliestOriginalDueDate(t *testing.T) {
 	w.wantOriginalDue("93 pending, 10 office")
 }
 
-// The miss has no working time under the new calendar, so the applicant's two hours would cover it.
+// Under the new calendar, the result is late by no working time. The two hours that the applicant has attested must not
+// be taken to cover that.
 func TestDayOffDeclaredAfterwardsIsAttestedOnlyByOffice(t *testing.T) {
 	w := originalDueFor89(t)
 	w.play("2 binh ask reason\n3 applicant supplied\n10 binh submit\n11 chair sign\n94 kim issue\n99")

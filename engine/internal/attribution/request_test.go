@@ -105,7 +105,7 @@ func TestARequestOfAVoidedCaseStaysWithItsOffice(t *testing.T) {
 		late 2: roads 48 (100%)`)
 }
 
-// The case is on time, so only the excess of the request that missed its own date is reported.
+// The case is on time, so only the overrun of the request that missed its own due date is reported.
 func TestReportedRowsKeepOverrunOfLateRequest(t *testing.T) {
 	w := newWardAskingProvince(t, licence)
 	w.play(consults + `

@@ -157,7 +157,7 @@ func TestStepsThatGetTheRestOfTheTotalShareOneRow(t *testing.T) {
 			46 binh submit
 			106 chair sign
 			111`)
-		// The rest is 88 - 4 - 32, and its excess of 13 is divided as 60 to 5.
+		// The rest is 88 - 4 - 32, and its overrun of 13 is divided as 60 to 5.
 		w.want(`
 			check 4/8
 			examine 42/32: binh 10
@@ -243,7 +243,7 @@ func TestACaseThatIsLateByNoWorkingTimeHasOneShare(t *testing.T) {
 }
 
 func TestRulingsExcuseOrReassignOverrun(t *testing.T) {
-	// Without a ruling, Binh answers for 28 hours of the excess and Land for 30.
+	// Without a ruling, Binh is charged 28 hours of the overrun, and Land 30.
 	const story = reachesBinh + `
 		64 an assign officer=cuc
 		94 cuc submit

@@ -266,7 +266,7 @@ func (w *ward) history() *history.History {
 	return c.History
 }
 
-// want compares the account of the case with one that is written as [describe] does.
+// want compares the time breakdown of the case with lines in the format of [describe].
 func (w *ward) want(lines string) {
 	w.t.Helper()
 	wantBreakdown(w.t, attribution.Of(w.history()), lines)
@@ -289,8 +289,8 @@ func wantLines(t tester, got []string, lines string) {
 	}
 }
 
-// describe writes an account in hours. Each row is "step used/allowed: charges", with the reason in place of the step
-// of a gap. A late case ends with its lateness and its shares.
+// describe formats a time breakdown in hours. Each row is "step used/allowed: charges". The row of a gap has its reason
+// in place of the step. For a late case, a last line gives the lateness and the shares.
 func describe(a *attribution.Breakdown) (lines []string) {
 	for _, row := range a.Rows {
 		line := cmp.Or(row.Step, string(row.Spans[0].Unruled.Reason)) + " " + hours(row.Used)
@@ -339,8 +339,8 @@ func nameOf(p attribution.Party) string {
 	return cmp.Or(name, string(p.Kind))
 }
 
-// checkSums checks what holds for every account: the spans have no gap or overlap, each but those of waiting is in one
-// row, the charges add up exactly to the excess, and the shares cover the lateness.
+// checkSums checks the invariants of every time breakdown. The spans have no gap or overlap, and each span that is not
+// a wait is in one row. The charges add up exactly to the overrun, and the shares cover the lateness.
 func checkSums(t tester, a *attribution.Breakdown) {
 	t.Helper()
 	var notInRows time.Duration

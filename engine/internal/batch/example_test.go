@@ -14,7 +14,7 @@ import (
 func ExampleLoader() {
 	cases := batch.NewLoader(memory.New(memory.Config{}))
 
-	// Callers that ask at the same time share one call of the store.
+	// Concurrent calls of Load are combined into one call to the store.
 	loaded, err := cases.Load(context.Background(), store.Key{District: "hoa-binh", Case: uuid.New()})
 	fmt.Println("exists:", loaded.Seq > 0, err)
 	// Output: exists: false <nil>

@@ -83,7 +83,8 @@ procedures:
   permit: {version: 1}
 `
 
-// borough is a ward that a test runs in English. It keeps all that it was shown.
+// borough is a district that a test runs in English. It collects every response in shown, so that the test can search
+// them for Vietnamese text.
 type borough struct {
 	*testing.T
 	eng   *engine.Engine
@@ -112,7 +113,7 @@ func newBorough(t *testing.T, district string) *borough {
 	return b
 }
 
-// see keeps the JSON and the text of a document, and returns the text.
+// see appends the JSON and the rendered text of a response to b.shown, and returns the text.
 func (b *borough) see(doc any, err error) (text string) {
 	b.Helper()
 	if err != nil {
@@ -158,7 +159,7 @@ func (b *borough) expect(text string, parts ...string) {
 	}
 }
 
-// work takes a case through loops, requests, apologies and mistakes, and reads all there is to read.
+// work takes a case through loops, requests, apologies and mistakes, and collects the responses of the queries.
 func (b *borough) work() {
 	ctx := b.Context()
 	b.see(b.op.Describe(ctx, b.open("P1", "2026-06-09T00:30")))
@@ -219,7 +220,8 @@ func TestEnglishWardSeesNoVietnameseText(t *testing.T) {
 	found := vietnamese.FindAllString(b.shown.String(), -1)
 	slices.Sort(found)
 	for _, line := range slices.Compact(found) {
-		// Some documents give each text in both languages. That half is not read, but must cite no law either.
+		// Some responses give each text in both languages. Their "vi" fields may be Vietnamese, but must not cite
+		// Vietnamese law.
 		if !strings.Contains(line, `"vi": `) || regexp.MustCompile(`(?i)luật|nghị định|thông tư`).MatchString(line) {
 			t.Errorf("an English ward is shown %q, want nothing Vietnamese", line)
 		}
@@ -228,7 +230,7 @@ func TestEnglishWardSeesNoVietnameseText(t *testing.T) {
 		"returned the case to", "«Decision period» ran out on",
 		"Due: Tue 04 Aug 2026 24:00", "17:00, Wednesday 30 September 2026", "As of 02/11/2026 10:00")
 
-	// The same ward in Viet Nam shows that the search finds what there is.
+	// As a control, check that the search does find such texts when the ward uses the Vietnamese calendar.
 	b = newBorough(t, strings.Replace(englishBorough, "england", "vietnam", 1))
 	b.work()
 	b.expect(strings.Join(vietnamese.FindAllString(b.shown.String(), -1), "\n"), "Civil Code", "đồng", "Thông tư", "requested late", "+07:00")

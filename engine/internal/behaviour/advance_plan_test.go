@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// On a virtual clock, an engine tries an overdue scheduled file only once. Advance must return the error
-// of that attempt, also when it stops at timers for the sake of a handler.
+// On a virtual clock, an engine tries only once to apply a scheduled district file whose date has passed. Advance must
+// return the error of that attempt, even when a subscribed handler makes it stop at each timer.
 func TestAdvanceWithHandlersReportsAnOverdueFile(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")

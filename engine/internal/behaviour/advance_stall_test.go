@@ -27,7 +27,7 @@ states:
   granted: {title: Granted, outcome: done}
 `
 
-// unhurriedBorough has two clerks, so that a case is nobody's until one of them claims it.
+// unhurriedBorough has two clerks, so that a case is unassigned until one of them claims it.
 const unhurriedBorough = `language: 1
 district: borough
 calendar: england
@@ -36,8 +36,8 @@ roles: {clerk: desk}
 procedures: {permit: {}}
 `
 
-// stallsHeard opens three cases and lets 15 days pass, in a number of equal calls of Advance. It returns when a handler
-// first heard that each case was idle.
+// stallsHeard opens three cases and then advances the clock by 15 days, divided into the given number of equal calls of
+// Advance. It returns, by case key, the time at which a handler first received the finding "idle".
 func stallsHeard(t *testing.T, calls int) map[string]string {
 	t.Helper()
 	ctx := t.Context()

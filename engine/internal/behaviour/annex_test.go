@@ -14,15 +14,16 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// printedRows returns the rows of an imported procedure before its hand-over. The times of its steps are those that the
-// annex prints for a class, and not those that the import has written.
+// printedRows returns the steps of an imported procedure as table rows, without the step in which the applicant
+// collects the result. The durations are those that the annex prints for the given class, not those that the importer
+// wrote.
 func printedRows(t *testing.T, report *annex.Report, imported annex.Procedure, class string) (rows []publishedRow) {
 	for _, step := range imported.Steps {
 		if step.Name == "collect" {
 			continue
 		}
 
-		printed := step.Within // a posting has its duration in its words
+		printed := step.Within // for a public posting, the duration comes from the row's wording
 		if reading := report.Readings[step.Row]; step.WaitsFor == "" {
 			printed = reading.Time
 			if _, hasOwnLimits := imported.TotalIn[class]; hasOwnLimits {
@@ -49,8 +50,9 @@ func TestSampleMeetingEveryAnnexStepLimitBlamesNobody(t *testing.T) {
 	checkAnnexBlamesNobody(t, testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"), 26, 264)
 }
 
-// checkAnnexBlamesNobody imports an annex as proposed, and runs cases of each procedure in which every row takes its
-// whole time. Only a remote case of the procedure at overfullLine may be late, because its rows exceed its total.
+// checkAnnexBlamesNobody imports an annex as the importer proposes it, and runs cases of each procedure in which every
+// row takes its whole time. No case may be late, with one exception: in the procedure at overfullLine, the rows for
+// remote communes add up to more than the total.
 func checkAnnexBlamesNobody(t *testing.T, file string, wantProcedures, overfullLine int) {
 	content, err := os.ReadFile(file)
 	Must(t, err)
@@ -81,7 +83,8 @@ func checkAnnexBlamesNobody(t *testing.T, file string, wantProcedures, overfullL
 	}
 }
 
-// runsOfImported returns a run in each class and, if the procedure has other offices, another with those bound.
+// runsOfImported returns a tableRun for the ordinary class and one for the class "remote". If the procedure has steps
+// at other offices, it adds runs in which those offices are districts.
 func runsOfImported(imported annex.Procedure) (runs []tableRun) {
 	run := tableRun{name: imported.Name, level: imported.Level, table: string(imported.Text)}
 	run.roles = []string{"officer: land", "head: land"}

@@ -18,9 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// An officer who may answer a finding sees that among their options, and its form is
-// all they need. Others see the finding once it is answered, or after three working
-// days.
+// An officer who may answer a finding is offered the answer as an option, with a complete form. Other officers see the
+// finding once it is answered, or after three working days.
 func TestFindingIsOfferedToOfficersWhoMayAnswerIt(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
@@ -118,7 +117,8 @@ func TestAnUnansweredFindingIsShownAfterThreeWorkingDays(t *testing.T) {
 	}
 }
 
-// One delay is one item with one answer. What is found later, or about somebody else, opens it again.
+// One delay gives one finding group, which needs only one answer. A later finding, or one about somebody else, needs a
+// new answer.
 func TestOneDelayIsOneFindingGroupWithOneAnswer(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case

@@ -16,7 +16,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// askingLicence asks for an opinion on safety, either by a move or a day after it was queued.
+// askingLicence asks for an opinion on safety, either when an officer makes a transition, or automatically a day after
+// the case was queued.
 const askingLicence = `language: 1
 procedure: licence
 version: 1
@@ -67,7 +68,8 @@ roles: {desk: [desk], safety: [safety]}
 procedures: {licence: {version: 1}}
 `
 
-// askedBrigade runs no procedure, and knows none of the ward's roles. Its An is not the ward's An.
+// askedBrigade is a district that runs no procedure and binds none of the ward's roles. Its officer An is a different
+// person from the ward's An.
 const askedBrigade = `language: 1
 district: brigade
 calendar: vietnam
@@ -78,7 +80,7 @@ roles: {}
 procedures: {}
 `
 
-// wardAskingBrigade is askingWard with the role "safety" in the brigade.
+// wardAskingBrigade is askingWard with the role "safety" bound to a unit of the brigade.
 var wardAskingBrigade = strings.Replace(askingWard, "safety: [safety]}\n", "safety: [\"brigade:prevention\"]}\n", 1)
 
 // asking is a city with one case of askingLicence, which Chi has opened on Monday.
@@ -105,7 +107,7 @@ func newAsking(t *testing.T, districts ...string) *asking {
 	return &asking{c, opened.Case}
 }
 
-// do sends a command a minute after the last, and delivers what follows from it.
+// do sends a command a minute after the previous one, and delivers the messages that it causes between cases.
 func (a *asking) do(district, id string, cmd engine.Command) error {
 	a.T.Helper()
 	now, err := a.Now(a.T.Context())
@@ -125,7 +127,7 @@ func (a *asking) advance(to time.Time) {
 	Must(a.T, a.RunOnce(a.T.Context()))
 }
 
-// ask has an officer ask for the opinion, and returns the id of the request.
+// ask makes an officer ask for the opinion, and returns the ID of the request (the child case).
 func (a *asking) ask(officer string) string {
 	a.T.Helper()
 	Must(a.T, a.do("ward", a.parent, engine.Command{Event: "consult", Actor: officer}))
@@ -212,7 +214,7 @@ func TestAnAskerCannotGetRidOfAnObjection(t *testing.T) {
 	first := a.ask("an")
 	Must(t, a.do("ward", first, engine.Command{Event: "object", Actor: "dung"}))
 	a.mustRefuse(casefile.CodeSeparation, "ward", first, engine.Command{Event: engine.Reopen, Actor: "an"})
-	// An heads the unit, so nobody is left to confirm a colleague's request.
+	// An heads the unit but is also the asker, so nobody could confirm a colleague's request to reopen.
 	a.mustRefuse(casefile.CodeNotYours, "ward", first, engine.Command{Event: engine.Reopen, Actor: "chi"})
 	second := a.ask("chi")
 	a.mustRefuse(casefile.CodeSeparation, "ward", second, engine.Command{Event: "agree", Actor: "an"})
@@ -287,7 +289,7 @@ func TestADistrictTakesARequestOnlyIfItConsentsAndHasTheUnit(t *testing.T) {
 			a := newAsking(t, x.districts...)
 			a.ask("an")
 
-			// A consent that comes later opens nothing that was declined.
+			// A request that was declined stays declined, even if the brigade consents later.
 			a.Load(askedBrigade + "answers: [ward]\n")
 			a.advance(Monday.Add(time.Hour))
 

@@ -23,8 +23,8 @@ import (
 
 func init() { testenv.FixProperties(5) }
 
-// Two cities run the same scenario. One is swept all the time, the other hardly ever.
-// Asked later as of any instant, both report what was true in the first at that instant.
+// Two cities run the same scenario. One is swept (its due timers are fired) all the time, and the other hardly ever.
+// When queried later as of any past time, both must report the state that the first city had at that time.
 func TestAsOfQueryReturnsPastStateHoweverOftenSwept(t *testing.T) {
 	t.Parallel()
 	transitions := []string{"pass", "consult", "more", "sign", "back", "give", "withdraw", "claim", "release", "agree", "object"}
@@ -81,8 +81,8 @@ func TestAsOfQueryReturnsPastStateHoweverOftenSwept(t *testing.T) {
 						break
 					}
 					district, id = "police", v.Children[len(v.Children)-1].ID
-					// This opens the child. RunOnce would also flag findings in this city alone, and the id of a
-					// later child depends on the number of its entry.
+					// Advance opens the child. RunOnce would also write flag entries in this city alone. That would
+					// change the IDs of later children, which depend on the number of the entry that requests them.
 					lazyNow, _, err := lazy.Store.Now(t.Context())
 					Must(t, err)
 					Must(t, lazy.Advance(t.Context(), lazyNow))
@@ -102,7 +102,7 @@ func TestAsOfQueryReturnsPastStateHoweverOftenSwept(t *testing.T) {
 			}
 			swept := both[:1] // a node delivers what it wrote at once
 			if withdrawn || rapid.IntRange(0, 5).Draw(r, "sweep") == 0 {
-				swept = both // a child goes on until it is told of its parent's end
+				swept = both // a child keeps running until the end of its parent is delivered to it
 			}
 			for _, c := range swept {
 				if err := c.Advance(t.Context(), now); err != nil {
@@ -172,12 +172,13 @@ func (f readOnlyStore) Lease(context.Context, string, uuid.UUID, time.Duration) 
 
 func (f readOnlyStore) Advance(context.Context, time.Time) error { return f.write("an instant") }
 
-// TestQueriesWriteNothing asks this of every method. Here the answers must be right, too.
+// TestQueriesWriteNothing checks that no query method writes. This test also checks the results.
 func TestQueriesAnswerCorrectlyWithoutWriting(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("a").Case
 	c.MustDo(id, "consult", "an", Monday.Add(time.Minute))
-	if err := c.Store.Advance(t.Context(), Monday.AddDate(0, 1, 0)); err != nil { // and nobody sweeps
+	// only the clock advances; no timer is fired
+	if err := c.Store.Advance(t.Context(), Monday.AddDate(0, 1, 0)); err != nil {
 		t.Fatal(err)
 	}
 	asked := AnotherNode(t, readOnlyStore{c.Store, t}, nil)
@@ -197,7 +198,6 @@ func TestQueriesAnswerCorrectlyWithoutWriting(t *testing.T) {
 	}
 }
 
-// A thousand questions beside a thousand commands change no outcome.
 func TestConcurrentQueriesDoNotChangeCommandOutcomes(t *testing.T) {
 	t.Parallel()
 	cases, questions := 250, int64(1000)

@@ -15,7 +15,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// assigningWard assigns automatically in each unit. The file lists the officers out of order, and Am is on leave.
+// assigningWard assigns cases to officers automatically in each unit. The file lists the officers out of order, and Am
+// is on leave.
 const assigningWard = `
 language: 1
 district: ward
@@ -29,7 +30,8 @@ procedures: {permit: {version: 1}, secret: {version: 1}}
 leave: [{officer: am, from: "2026-03-02", to: "2026-03-31"}]
 `
 
-// assigningCity has assigningWard. Its permit goes on to be signed by itself once its check has run out.
+// assigningCity is a city with assigningWard. Its permit goes to the step "sign" automatically when the step "check"
+// expires.
 type assigningCity struct{ *City }
 
 func newAssigningCity(t *testing.T) assigningCity {
@@ -56,7 +58,7 @@ func deskOpening(commandID string) engine.Opening {
 	return opening
 }
 
-// open opens a case, and checks who gets it.
+// open opens a case, and checks that it is assigned to the officer want.
 func (c assigningCity) open(opening engine.Opening, want string) string {
 	c.T.Helper()
 	opened, err := c.OpenCase(c.T.Context(), opening)
@@ -108,7 +110,7 @@ func TestAnAutomaticAssignmentDoesNotLockTheCase(t *testing.T) {
 		t.Errorf("the case is taken from %q", entryOf(passed).TakenFrom)
 	}
 
-	// The case officer prevails over the rule, by which An would win the tie.
+	// A returned case goes to the officer who worked on it, although automatic assignment would choose An.
 	back := engine.Command{Event: "back", Actor: "chi", Input: map[string]any{engine.KeyReason: "thiếu"}}
 	returned, err := c.Do(t.Context(), id, back)
 	Must(t, err)
@@ -139,7 +141,8 @@ func TestOpeningForwardAndTransitionAssignOfficerAutomatically(t *testing.T) {
 	Must(t, err)
 	c.wantOfficer(forwarded, "xuan")
 
-	// Binh has a case at the desk, which counts in the office too. A wait for the applicant goes to the unit.
+	// Binh's case at the desk also counts towards his workload in the office. A case that waits for the applicant is
+	// assigned to no officer.
 	c.wantOfficer(c.MustDo(id, "pass", "xuan", Monday), "chi")
 	c.wantOfficer(c.MustDo(id, "sign", "chi", Monday), "")
 	c.CheckAudit()
@@ -150,7 +153,7 @@ func TestAutomaticTransitionLeavesCaseWithUnit(t *testing.T) {
 	first := c.open(deskOpening(""), "an")
 	Must(t, c.RunOnce(t.Context()))
 
-	// The first case has left An by Thursday, although nothing has stored that move yet.
+	// By Thursday the first case has timed out and left An, although that transition is not stored yet.
 	later := deskOpening("")
 	later.At = Monday.AddDate(0, 0, 3)
 	c.open(later, "an")

@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// cityWithAttachments returns a city that stores attachments, and the offset by which its wall clock,
-// which also dates the files, is ahead.
+// cityWithAttachments returns a city that stores attachments, and its attachment store. The last result is an offset
+// that a test can set to put the system clock ahead, which makes uploads look older.
 func cityWithAttachments(t *testing.T) (*City, store.Attachments, *time.Duration) {
 	attachments, ahead := &memory.Attachments{}, new(time.Duration)
 	c := OpenCity(t, engine.Config{
@@ -84,7 +84,7 @@ func TestAttachmentIsSharedWithChildAndErasedWithCase(t *testing.T) {
 		t.Errorf("the child's says %q", got)
 	}
 
-	// A retry needs no upload, and nobody else can hand the attachment in.
+	// A retry of the command succeeds without a new upload, but no other command can submit the same upload.
 	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed {
 		t.Errorf("OpenCase again = %+v, %v; want a replay", again, err)
 	}
@@ -93,7 +93,7 @@ func TestAttachmentIsSharedWithChildAndErasedWithCase(t *testing.T) {
 		t.Error(err)
 	}
 
-	// An attachment that nobody hands in is removed after a day; the others stay.
+	// An upload that no command submits is removed after a day. Submitted attachments stay.
 	o.Input["form"] = receive(c, "never used").ID
 	*ahead = 24 * time.Hour
 	if _, err := c.OpenCase(t.Context(), o); RefusalCode(err) != "needs" || !strings.Contains(err.Error(), "more than a day ago") {
@@ -120,7 +120,7 @@ func TestAttachmentIsSharedWithChildAndErasedWithCase(t *testing.T) {
 		t.Errorf("audit.Replay = %+v, %v; want OK with 2 attachments and none missing", v, err)
 	}
 
-	// Once erased, it is gone from every case that had it.
+	// An erased attachment is gone from every case that had it.
 	if _, err := c.Do(t.Context(), a.Case, Erasure("form")); err != nil {
 		t.Fatal(err)
 	}
@@ -175,7 +175,7 @@ func TestAttachmentReferencedByCaseIsNotDiscarded(t *testing.T) {
 	c, _, ahead := cityWithAttachments(t)
 	o := PermitOpening("one")
 	o.Input["form"] = receive(c, "form").ID
-	a, err := AnotherNode(t, c.Store, nil).OpenCase(t.Context(), o) // which attaches nothing
+	a, err := AnotherNode(t, c.Store, nil).OpenCase(t.Context(), o) // this node does not link attachments to cases
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -248,13 +248,13 @@ func TestUploadDetectsContentTypeAndRejectsEmptyOrTruncatedFile(t *testing.T) {
 	}
 }
 
-// Two commands that hand in one upload at the same instant both find it new. Erased in one
-// case, it stays with the other.
+// Two commands that submit the same upload at the same time both find it unused. When one case then erases the
+// attachment, the other case must keep it.
 func TestSharedAttachmentIsKeptUntilErasedInLastCase(t *testing.T) {
 	c, attachments, _ := cityWithAttachments(t)
 	const form = "%PDF-1.7 the form"
 	upload := receive(c, form).ID
-	racing := AnotherNode(t, c.Store, nil) // it does not look whether a paper was handed in
+	racing := AnotherNode(t, c.Store, nil) // this node does not check whether an upload was already submitted
 	var ids []string
 	for _, id := range []string{"one", "two"} {
 		o := PermitOpening(id)
@@ -287,7 +287,8 @@ func TestAttachmentCanHoldSeveralFilesWithPrivateNames(t *testing.T) {
 	if err != nil || len(stored) != 2 {
 		t.Fatalf("Unattached = %v, %v; want 2 files", stored, err)
 	}
-	a, err := AnotherNode(t, c.Store, nil).OpenCase(t.Context(), o) // which attaches nothing, so the cleanup must find each file's case
+	// this node links no files, so the cleanup must find each file's case
+	a, err := AnotherNode(t, c.Store, nil).OpenCase(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
 	}

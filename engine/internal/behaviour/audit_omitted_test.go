@@ -15,7 +15,8 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
-// checkOmitted checks that the audit fails, but reports on both districts.
+// checkOmitted checks that the audit fails but still has figures for both districts. It also checks how many cases the
+// audit counted in the ward, and how many it omitted.
 func (c *damageCity) checkOmitted(counted, omitted int64) auditview.Audit {
 	c.T.Helper()
 	v, err := audit.Replay(c.T.Context(), c.Store, audit.Options{})

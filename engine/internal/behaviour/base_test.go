@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Two stores with the same case stand for a database before and after a restore: they reach the same sequence
-// numbers by different entries.
+// Two stores with the same case stand for a database before and after a restore: they reach the same sequence numbers
+// by different entries.
 func TestETagFromLostHistoryIsRefused(t *testing.T) {
 	lost, c := VirtualCity(t), VirtualCity(t)
 	id := lost.Open("same").Case
@@ -20,7 +20,8 @@ func TestETagFromLostHistoryIsRefused(t *testing.T) {
 	lost.MustDo(id, engine.Claim, "an", Monday)
 	c.MustDo(id, engine.Claim, "binh", Monday)
 	why := map[string]any{engine.KeyReason: "x"}
-	for _, at := range []time.Time{Monday, Monday.AddDate(0, 0, 2), Monday.AddDate(0, 0, 3)} { // the last entry, and then an earlier one
+	// the ETag names the last entry at first, and later an earlier one
+	for _, at := range []time.Time{Monday, Monday.AddDate(0, 0, 2), Monday.AddDate(0, 0, 3)} {
 		for _, cmd := range []engine.Command{{Event: engine.Release}, {Event: engine.Remind, Input: why}, Erasure("name")} {
 			cmd.Actor, cmd.IfMatch, cmd.At = "an", lost.ETagAt(id, 2), at
 			_, err := c.Do(t.Context(), id, cmd)
@@ -64,7 +65,8 @@ func TestETagMayNameEntryThatIsDueButNotStored(t *testing.T) {
 	Must(t, ErrOf(c.Do(ctx, id, engine.Command{Event: engine.Claim, Actor: "an", IfMatch: seen.ETag})))
 }
 
-// The page after a withdrawal shows the end of the opinion that it recalls, before or after that is delivered.
+// After a withdrawal, a query already shows the end of the recalled opinion, although that message is not delivered
+// yet. The query's ETag must be accepted both before and after the delivery.
 func TestETagStaysValidWheneverRelatedCasesMessageIsDelivered(t *testing.T) {
 	for _, isDelivered := range []bool{false, true} {
 		c, ctx := VirtualCity(t), t.Context()

@@ -66,7 +66,8 @@ func TestARefusalStopsNoOtherCaseOfABatch(t *testing.T) {
 	c.CheckAudit()
 }
 
-// The id of each command depends on the id of its case, and neither on the order nor on how the case is named.
+// The ID of each command is derived from the ID of its case. It depends neither on the order of the batch nor on
+// whether the case is given by ID or by number.
 func TestABatchIsIdempotent(t *testing.T) {
 	c := VirtualCity(t)
 	an := c.AsOfficer("ward", "an")
@@ -123,7 +124,7 @@ func TestInvalidBatchSendsNothing(t *testing.T) {
 	wantNotes(c, good, 0, 0, 0)
 }
 
-// A confidential case is unknown to the operator who acts for somebody else than a reader.
+// When the operator acts for an officer who may not read a confidential case, that case is not found.
 func TestABatchFindsNoHiddenCase(t *testing.T) {
 	p := newConfidential(t, true)
 	b := engine.Batch{Command: engine.Command{Event: engine.Claim, Actor: "binh"}, Cases: []engine.BatchCase{{Ref: p.id}}}

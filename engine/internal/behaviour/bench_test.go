@@ -55,8 +55,8 @@ func BenchmarkDo(b *testing.B) {
 	}
 }
 
-// BenchmarkReadConfigLogs has a new engine read the registers of 100 copies of a sample ward. It
-// reports the time and the memory that is kept, for each ward.
+// BenchmarkReadConfigLogs makes a new engine read the configuration logs of 100 copies of a sample ward. It reports the
+// time and the retained memory per ward.
 func BenchmarkReadConfigLogs(b *testing.B) {
 	const wards = 100
 	sample, err := procedures.District("phuong-hoan-kiem")

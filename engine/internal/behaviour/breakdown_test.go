@@ -16,9 +16,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// askSlowBrigade returns a case that the desk of "near" took in on Monday at 09:00, as it stands on Friday at 10:00.
-// Chi has it for an hour, of the 23 until Wednesday's close, and then asks the brigade. That is allowed the 14 hours
-// until Tuesday's close, but Hoa takes 32. The result was due on Thursday, two working hours ago.
+// askSlowBrigade returns a case that the desk of "near" received on Monday at 09:00, and advances the clock to Friday
+// at 10:00. Chi has 23 hours, until Wednesday's close, but asks the brigade after one hour. The brigade has the 14
+// hours until Tuesday's close, but Hoa takes 32. The result was due on Thursday, two working hours ago.
 func askSlowBrigade(t *testing.T) (d twoWards, id string) {
 	d = newCooperatingWards(t, "")
 	id = d.receive("near", "Minh").Case

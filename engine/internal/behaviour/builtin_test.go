@@ -44,7 +44,8 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	if r, err := alice.Do(ctx, "L-1", takeBack); err != nil || !r.Replayed {
 		t.Errorf("the retry of an accepted command: %+v, %v", r, err)
 	}
-	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: engine.Remind}))) // here it is a move of the procedure
+	// here the procedure declares a transition with this name
+	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: engine.Remind})))
 	Must(t, ErrOf(alice.Do(ctx, "L-1", engine.Command{Event: "refer"})))
 	_, err := alice.Do(ctx, "L-1", engine.Command{Event: engine.TakeBack})
 	refused, _ := errors.AsType[*errs.RefusedError](err)

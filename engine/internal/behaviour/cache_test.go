@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// A node that wrote a case last decides without reading it. Once it detects another
-// writer, it reads again for a while.
+// A node that was the last to write a case decides the next command without loading the case. Once the node detects
+// another writer, it loads the case again for a while.
 func TestNodeCachesCaseThatItWroteLast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
@@ -40,12 +40,14 @@ func TestNodeCachesCaseThatItWroteLast(t *testing.T) {
 		do(c, engine.Claim, "an", "Commit", "ConfigLog", "Load", "Commit") // the first commit conflicts
 		do(c, engine.Release, "an", "Load", "Commit")
 		time.Sleep(time.Minute)
-		do(c, engine.Claim, "an", "Items", "Load", "Commit") // planned files are checked from time to time
+		// the node checks for scheduled district files from time to time
+		do(c, engine.Claim, "an", "Items", "Load", "Commit")
 		do(c, engine.Release, "an", "Commit")
 	})
 }
 
-// The node that opened a case still remembers it at the desk, where Chi is not one of its readers.
+// The node that opened the confidential case has it cached as being at the desk, where Chi may not read it. Another
+// node has since passed the case to Chi's unit.
 func TestAStaleRowHidesNoCaseFromItsReader(t *testing.T) {
 	c := CityRunning(t, ProcedureTexts["permit"]+"confidential: true\n")
 	id := c.Open("").Case

@@ -73,7 +73,8 @@ states:
   refused: {title: Refused, outcome: refused}
 `
 
-// arrivals is a store that shows the opening of each successor to a function, which may fail or change it.
+// arrivals is a store that passes the opening entry of each successor (the case that a transfer opens) to intercept
+// before committing it. That function may change the entry or return an error.
 type arrivals struct {
 	store.Store
 	intercept func(*journal.Entry) error
@@ -120,7 +121,7 @@ func (k kiosks) open(ward string, plan any) string {
 	return k.refile(ward, "", plan)
 }
 
-// refile opens a case that follows an earlier one, unless that is "".
+// refile opens a case that follows the case earlier. If earlier is empty, the new case follows none.
 func (k kiosks) refile(ward, earlier string, plan any) string {
 	k.T.Helper()
 	cmd := engine.Command{Input: map[string]any{"owner": "Lan", "area": 9, "plan": plan}}
@@ -144,7 +145,7 @@ func toDistrict(id string) map[string]any {
 	return map[string]any{"district": id, "reason": "Not ours"}
 }
 
-// transfer returns the id of the successor.
+// transfer transfers a case to another ward, and returns the ID of the case that is opened there.
 func (k kiosks) transfer(from, id, to string) string {
 	k.T.Helper()
 	Must(k.T, k.do(from, id, engine.Transfer, toDistrict(to)))
@@ -161,7 +162,7 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 		time.Sleep(24 * time.Hour)
 		second := k.transfer("east", first, "west")
 
-		// The first ward's erasure leaves the copy whole.
+		// An erasure in the first ward does not affect the successor's copy.
 		erasure := Erasure("plan")
 		erasure.Actor = "mai"
 		Must(t, ErrOf(k.InDistrict("east").Do(t.Context(), first, erasure)))
@@ -179,7 +180,7 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 			t.Errorf("a search for the applicant finds %d cases", len(found))
 		}
 
-		// What was erased stays behind.
+		// An erased value is not copied by the next transfer.
 		erasure.Input["field"] = "owner"
 		Must(t, ErrOf(k.InDistrict("west").Do(t.Context(), second, erasure)))
 		third := k.CaseOf("east", k.transfer("west", second, "east"))
@@ -440,7 +441,7 @@ func checkTransfersThroughAnOutage(c *City, east, west string, takeDown func(dis
 	k := kiosks{City: c}
 	adoptIn(c, east, kioskProcedure)
 	adoptIn(c, west, kioskProcedure)
-	time.Sleep(time.Second) // a record counts only after its instant
+	time.Sleep(time.Second) // a configuration record takes effect only after its timestamp
 	first := k.open(east, nil)
 	second := k.transfer(east, first, west)
 	awaitState(c, west, second, "check")
@@ -454,7 +455,7 @@ func checkTransfersThroughAnOutage(c *City, east, west string, takeDown func(dis
 
 	awaitState(c, east, first, "check")
 	awaitState(c, east, k.transfer(west, second, east), "check")
-	time.Sleep(outage) // for a delivery that would be repeated
+	time.Sleep(outage) // long enough for a duplicate delivery to show
 	all := append(c.Rows(east), c.Rows(west)...)
 	if open := slices.DeleteFunc(slices.Clone(all), (*casefile.Case).Ended); len(all) != 3 || len(open) != 1 {
 		c.T.Errorf("two transfers leave %d cases, of which %d are open", len(all), len(open))
@@ -476,7 +477,8 @@ func TestTransferAfterRolloutKeepsVersionWithoutCaveat(t *testing.T) {
 	})
 }
 
-// An earlier receipt would charge the west with the east's time, and could give the case another version.
+// An earlier time of receipt would charge the ward west with time spent in east, and could select another version of
+// the procedure.
 func TestATransferredCaseCannotBeReceivedBeforeItsArrival(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", k.upload("plan"))

@@ -30,7 +30,7 @@ func TestAFilterHasAtMost200Names(t *testing.T) {
 	}
 }
 
-// Whether a name is found would tell an outside program who works in the district.
+// Such a filter would let an outside program learn who works in the district, from whether a name is found.
 func TestAWorkerMayNotFilterByStaffOrFindings(t *testing.T) {
 	service := portal
 	service.Tasks = []string{"check"}

@@ -115,8 +115,8 @@ func TestEndedParentNotifiesItsChildren(t *testing.T) {
 	c.CheckAudit()
 }
 
-// The police do not run the requested procedure yet. That is no answer: the child waits,
-// and opens at the first instant at which they run it.
+// The police do not run the requested procedure yet. This does not count as a refusal: the request waits, and the child
+// opens as soon as the police run the procedure.
 func TestChildOpensOnceTargetDistrictAdoptsItsProcedure(t *testing.T) {
 	c := VirtualCity(t)
 	elsewhere := strings.Replace(Ward, "police:hq", "county:hq", 1)
@@ -150,8 +150,6 @@ func TestChildOpensOnceTargetDistrictAdoptsItsProcedure(t *testing.T) {
 	c.CheckAudit()
 }
 
-// A message that cannot be delivered is kept, holds nothing back, and arrives
-// once its case can be read again.
 func TestUndeliverableMessageBlocksNoOthersAndArrivesLater(t *testing.T) {
 	c := VirtualCity(t)
 	stuck, _ := c.Consult(Monday.Add(time.Hour))
@@ -186,8 +184,8 @@ func TestUndeliverableMessageBlocksNoOthersAndArrivesLater(t *testing.T) {
 	c.CheckAudit()
 }
 
-// A failed message is remembered by its position in the log. It must not be forgotten
-// when reading it again fails, too.
+// A failed message is remembered by its position in the log. It must not be forgotten if the retry fails to read that
+// position.
 func TestAFailedMessageSurvivesAFailedRetry(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c := NewCity(t, s, nil)
@@ -240,7 +238,8 @@ func TestCorrectionReachesChildBeforeNoticeOfParentsEnd(t *testing.T) {
 	}
 }
 
-// An erasure behind a stuck message is carried out in every pass. That must not count as progress.
+// An erasure that is queued behind an undeliverable message is carried out again in every pass. RunOnce must not count
+// that as progress.
 func TestErasureBehindStuckMessageDoesNotCauseEndlessLoop(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))

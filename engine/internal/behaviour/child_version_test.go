@@ -75,7 +75,7 @@ func TestChildUsesVersionInForceWhenParentWasReceived(t *testing.T) {
 	c.wantObjectionHeard(parent, c.consult(parent, 12), 1)
 }
 
-// Here both versions of the child fit both of the parent, so only the date chooses.
+// Both versions of the child are compatible with both versions of the parent, so only the date selects the version.
 func TestChildUsesVersionInForceWhenParentWasMigrated(t *testing.T) {
 	c := newRenamingCity(t)
 	early := c.Open("").Case
@@ -124,7 +124,7 @@ func TestChildOpeningWaitsForVersionCompatibleWithParent(t *testing.T) {
 	c.wantObjectionHeard(parent, child, 2)
 }
 
-// The reopening has two notices for the child: it is needed again, and it is suspended again.
+// Reopening the parent sends two notices to the child: that it is needed again, and that it is suspended again.
 func TestADeferredChildOfAReopenedCaseIsSuspendedWithIt(t *testing.T) {
 	c := newRenamingCity(t)
 	const halt = "      halt: {title: Halt, needs: [reason], suspends: 20 days}\n"

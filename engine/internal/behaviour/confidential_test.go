@@ -26,14 +26,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// confidentialFile is file with every procedure confidential.
+// confidentialFile is like ProcedureFile, but makes every procedure confidential.
 func confidentialFile(name string) ([]byte, error) {
 	text, err := ProcedureFile(name)
 	return bytes.Replace(text, []byte("\nroles:"), []byte("\nconfidential: true\nroles:"), 1), err
 }
 
-// newConfidential returns a probed city whose cases are confidential and closed to Binh, who has the
-// role of the desk. Son chairs the committee above the desk, and Lan serves at the desk in another role.
+// newConfidential returns a probed city whose cases are confidential. Binh has the role "desk", but is excluded from
+// every case. Son chairs the committee above the desk, and Lan works at the desk in another role.
 func newConfidential(t *testing.T, withCases bool) *probed {
 	ward := Replaced(StaffedWard, "  desk: {title: Một cửa | Desk, head: an, officers: {an: [desk], binh: [desk]}}",
 		"  committee: {title: Ủy ban | Committee, head: son, officers: {son: []}}\n"+
@@ -68,12 +68,12 @@ func TestConfidentialCaseIsHiddenFromNonReaders(t *testing.T) {
 				all := full.copies(p.AsOfficer("ward", officer))
 				return map[string]*engine.Client{"now": all["InLanguage"], "then": all["At, in the ward"], "at an entry": all["AtEntry, of "+full.id]}
 			}
-			// Asked by name, it is like a case that was never opened.
+			// A query for the case by ID or number is answered as if the case had never been opened.
 			refs, isOfCase := []string{full.id, full.number, "0001", full.number + ".1"}, func(q *question) bool { return q.is(ofCase) }
 			sameReplies(t, full.probe(clients(full), refs, isOfCase), empty.probe(clients(empty), refs, isOfCase), func(line string) bool {
 				return strings.Contains(line, ".Positions") || strings.HasPrefix(line, "As of")
 			})
-			// Nothing else names it.
+			// No other query mentions the case.
 			for _, r := range full.probe(map[string]*engine.Client{"now": full.AsOfficer("ward", officer), "then": clients(full)["then"]}, nil,
 				func(q *question) bool { return !q.is(ofCase) }) {
 				text := r.text()
@@ -135,7 +135,7 @@ func TestExcludedOfficerCannotTakePartInConfidentialCase(t *testing.T) {
 	if assignee := p.Row("ward", p.id).Assignee; assignee.Unit != "office" || assignee.Officer != "" {
 		t.Errorf("it is held by %+v", assignee)
 	}
-	// A second reader confirms, and no head who is not one.
+	// A second reader of the case must confirm the request. A head who is not a reader cannot.
 	try("", engine.Command{Event: journal.EventVoid, Actor: "dung", Input: anyReason})
 	hidden(engine.Command{Event: journal.EventConfirm, Actor: "son"})
 	hidden(engine.Command{Event: journal.EventConfirm, Actor: "chi"})
@@ -157,7 +157,7 @@ func TestAdministratorIsNotShownWhichConfidentialCaseMoved(t *testing.T) {
 	}
 }
 
-// The command line is the operator, and names the officer.
+// The command line calls the engine as the operator, and names the officer in each command.
 func TestOperatorHasNamedOfficersAccessToConfidentialCase(t *testing.T) {
 	t.Parallel()
 	p := newConfidential(t, true)
@@ -266,8 +266,9 @@ func TestAReaderIsAskedToAdmitSomebodyWhereTheCaseHasNoReader(t *testing.T) {
 	c.CheckAudit()
 }
 
-// newPair returns the same ward twice: with the cases of the confidential procedure "secret" among its ordinary ones, and
-// without them. Binh is excluded from each. Afterwards Moi has joined the desk, and Hoa stands in for An.
+// newPair returns two copies of a ward. Both have the same ordinary cases, and the first also has cases of the
+// confidential procedure "secret". The secrets result has their IDs and numbers. Binh is excluded from each secret
+// case. After those cases were opened, Moi has joined the desk, and Hoa stands in for An.
 func newPair(t *testing.T) (with, without *probed, secrets []string) {
 	files := func(name string) ([]byte, error) {
 		if name == "secret" {
@@ -288,7 +289,7 @@ func newPair(t *testing.T) (with, without *probed, secrets []string) {
 		opened, err := p.OpenCase(t.Context(), o)
 		Must(t, err)
 		secrets = append(secrets, opened.Case, opened.Number)
-		if entryOf(opened).Opening.Follows == "" { // a follower keeps the exclusion
+		if entryOf(opened).Opening.Follows == "" { // a case that follows another inherits the exclusion
 			Must(t, ErrOf(p.Do(t.Context(), opened.Case, engine.Command{
 				Event: engine.Exclude, Actor: "an",
 				Input: map[string]any{"officer": "binh", engine.KeyReason: "because"},
@@ -327,7 +328,8 @@ func newPair(t *testing.T) (with, without *probed, secrets []string) {
 // isLogPosition reports whether a line of a reply shows a position in a log, or the hash of a log.
 var isLogPosition = regexp.MustCompile(`^document\S*\.(Positions?|UpTo|Fingerprint)\b|^document\.\d+\.ID \d+$|^As of|^Random sample from|^Fingerprint`).MatchString
 
-// The accused, his chairman, the administrator, a later officer and a substitute.
+// The outsiders are the excluded officer, the chairman above him, the administrator, an officer who joined later, and a
+// substitute.
 func TestOutsidersSeeTheSameWithAndWithoutConfidentialCases(t *testing.T) {
 	t.Parallel()
 	outsiders := []string{"binh", "son", "gam", "moi", "hoa"}
@@ -406,7 +408,8 @@ func TestConfidentialCasesHaveTheirOwnNumbers(t *testing.T) {
 		}
 	}
 
-	// However many end like an ordinary number, they do not crowd it out of a search.
+	// Many confidential numbers may end like an ordinary number. They must not push the ordinary case out of the search
+	// results.
 	for day := range 6 {
 		o := PermitOpening("")
 		o.Procedure, o.At, o.Input["form"] = "secret", probeTime.AddDate(0, 0, day+1), engine.OnPaper
@@ -418,7 +421,7 @@ func TestConfidentialCasesHaveTheirOwnNumbers(t *testing.T) {
 	}
 }
 
-// A key that is taken, or a link to an ordinary case, would show that a confidential case exists.
+// A conflict over an external key, or a link to an ordinary case, would reveal that a confidential case exists.
 func TestAConfidentialCaseTakesNoKeyAndFollowsNoOrdinaryCase(t *testing.T) {
 	t.Parallel()
 	p, _, secrets := newPair(t)
@@ -443,7 +446,8 @@ func TestAConfidentialCaseTakesNoKeyAndFollowsNoOrdinaryCase(t *testing.T) {
 	}
 }
 
-// adoptText publishes a text as a version of the permit, and puts it in force an hour later than the one before.
+// adoptText publishes text as the given version of the permit, and puts it in force an hour later than the previous
+// version.
 func adoptText(t *testing.T, c *City, version int, text string) {
 	t.Helper()
 	at := Monday.Add(time.Duration(version-1) * time.Hour)
@@ -482,7 +486,8 @@ func TestConfidentialityHoldsWhenProcedureVersionChangesIt(t *testing.T) {
 	}
 	Must(t, ErrOf(c.Do(ctx, late.Case, engine.Command{Event: engine.Confirm, Actor: "binh"})))
 
-	// An ordinary case would show the number of the case that it duplicates.
+	// An ordinary case cannot be voided as the duplicate of a confidential one, because it would show that case's
+	// number.
 	adoptText(t, c, 3, Replaced(ConfidentialPermit, "\nconfidential: true", ""))
 	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{engine.KeyReason: "twice", engine.KeyDuplicateOf: late.Number}}
 	if _, err := c.Do(ctx, c.OpenNow(), void); !errors.Is(err, errs.ErrRefused) {

@@ -24,7 +24,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// erring is a ward whose people work, make mistakes and correct them at random.
+// erring is a ward whose officers work, make mistakes and correct them at random.
 type erring struct {
 	*City
 	r        *rapid.T
@@ -58,7 +58,7 @@ func (w *erring) try(district, id string, cmd engine.Command) bool {
 	return err == nil
 }
 
-// complete returns a command of an actor with random values for the option's form.
+// complete returns the command for an option, with random values in its form.
 func (w *erring) complete(actor string, o *view.Option) engine.Command {
 	cmd := engine.Command{Event: o.Event, Actor: actor, Input: map[string]any{}}
 	for _, f := range o.Form {
@@ -83,8 +83,8 @@ func (w *erring) complete(actor string, o *view.Option) engine.Command {
 	return cmd
 }
 
-// act makes somebody choose one of the options of a case that keep accepts, and reports whether it
-// was accepted.
+// act sends a random command that the case offers and whose event passes the filter keep. It reports whether the
+// command was accepted.
 func (w *erring) act(id string, keep func(event string) bool) bool {
 	var commands []engine.Command
 	events := map[string]bool{}
@@ -106,7 +106,7 @@ func (w *erring) act(id string, keep func(event string) bool) bool {
 	return w.try("ward", id, w.complete(actor, options[[2]string{actor, event}]))
 }
 
-// licenceWork are the events by which a licence goes on.
+// licenceWork lists the events of ordinary work on a licence, as opposed to corrections.
 var licenceWork = []string{"request", "supplied", "consult", "halt", "sign", "give", "withdraw", engine.Claim, engine.Resume, engine.TakeBack, engine.HandBack}
 
 func (w *erring) work(id string) {
@@ -121,7 +121,8 @@ func (w *erring) work(id string) {
 	})
 }
 
-// correct asks for a correction or answers the request, and checks that no lateness is lost by it.
+// correct requests a random correction unless one is pending, and usually confirms or declines it. It checks that this
+// hides no lateness.
 func (w *erring) correct(id string) {
 	late := w.lateness()
 	breakdown := w.CaseOf("ward", id).Breakdown
@@ -143,9 +144,10 @@ func (w *erring) correct(id string) {
 	isCorrected := slices.ContainsFunc(w.Entries("ward", id)[before.Seq:], func(e journal.Entry) bool {
 		return e.Correction != nil && !e.Kind.IsAnnotation()
 	})
-	// A voided duplicate counts nowhere, and a reopened case meets the closures declared since its end.
+	// Lateness may vanish if the case is voided as a duplicate, or if it is reopened and so gets the closures that were
+	// declared after its end.
 	mayVanish := (after.Voided || after.Calendar != before.Calendar) && isCorrected
-	// A later time of receipt may refute the lateness.
+	// Lateness may also vanish if the time of receipt is corrected to a later one.
 	mayVanish = mayVanish || slices.ContainsFunc(w.Entries("ward", id)[before.Seq:], postponesReceipt)
 	breakdownNow := w.CaseOf("ward", id).Breakdown
 	if lateSteps(breakdownNow) < lateSteps(breakdown) && !mayVanish {
@@ -165,8 +167,9 @@ func (w *erring) correct(id string) {
 
 func postponesReceipt(e journal.Entry) bool { return e.PostponesReceipt() }
 
-// areSharesOutgrown reports whether a case has become so much later that overdue names nobody in the ward, although
-// none of their shares has shrunk. A share is named from a fifth, or from eight hours.
+// areSharesOutgrown reports whether a case has become so much later that the finding "overdue" names nobody in the
+// ward, although none of their shares has shrunk. That finding names a party whose share is at least a fifth of the
+// total, or at least eight hours.
 func areSharesOutgrown(before, after *view.TimeBreakdown) bool {
 	was, _ := wardShares(before)
 	is, total := wardShares(after)
@@ -197,7 +200,7 @@ func wardShares(breakdown *view.TimeBreakdown) (shares map[string]time.Duration,
 	return shares, total
 }
 
-// lateSteps returns the number of steps in which a case has an excess of its own.
+// lateSteps returns the number of steps that overran their own time budget.
 func lateSteps(breakdown *view.TimeBreakdown) (n int) {
 	for _, row := range breakdown.Steps {
 		if row.Step != nil && row.AllowedSeconds != nil && row.OverrunSeconds > 0 {
@@ -213,7 +216,7 @@ func (w *erring) report() report.DistrictReport {
 	return doc.Districts[0]
 }
 
-// lateness returns the overdue cases that the report shows.
+// lateness returns the cases for which the report has the finding "overdue".
 func (w *erring) lateness() (late []string) {
 	for _, f := range w.report().Findings {
 		if f.Indicator == "overdue" {
@@ -267,7 +270,7 @@ func (w *erring) checkTime(id string) {
 
 // checkDues checks what each correction of a case did to its timers, and counts the corrections.
 func (w *erring) checkDues(id string, seen map[string]int) {
-	c, open := &casefile.Case{}, &casefile.Case{} // open is the case when it last was so
+	c, open := &casefile.Case{}, &casefile.Case{} // open is the last state in which the case had not ended
 	var ledger casefile.OriginalDueLedger
 	for _, e := range w.Entries("ward", id) {
 		wasEnded := c.Ended()
@@ -311,7 +314,8 @@ func (w *erring) checkDues(id string, seen map[string]int) {
 	}
 }
 
-// hidesLaterDue reports whether an entry has postponed the legal date without a deduction on the office's word.
+// hidesLaterDue reports whether entry e moved the due date of the timer "legal" later, although the ledger has no
+// matching postponement attested by the office.
 func hidesLaterDue(ledger *casefile.OriginalDueLedger, e *journal.Entry, before, after *casefile.Case) bool {
 	was, is := before.Timer("legal"), after.Timer("legal")
 	if was == nil || is == nil || was.Due.IsZero() || !is.Due.After(was.Due) {
@@ -345,8 +349,8 @@ func (w *erring) checkListed(doc *report.DistrictReport) {
 	}
 }
 
-// Corrections of every kind are mixed into random histories, with children and changes of the
-// register. None of them hides lateness or wins time, and the audit decides each again.
+// Corrections of every kind are mixed into random histories, which also have child cases and configuration changes. No
+// correction may hide lateness or gain time, and the audit must reproduce each one.
 func TestRandomCorrectionsNeverHideLatenessOrGainTime(t *testing.T) {
 	t.Parallel()
 	seen, runs := map[string]int{}, 0

@@ -60,8 +60,8 @@ procedures: {foi: {}}
 // councils is a county whose councils run the procedure foi.
 type councils struct{ *City }
 
-// openCouncils opens an engine with the named councils, on Monday 1 June 2026. It changes config.Files and, unless they
-// are set, config.Store and config.Builtins.
+// openCouncils opens an engine with the named councils, on Monday 1 June 2026. It overrides config.Files and
+// config.Language, and sets defaults for config.Store and config.Builtins.
 func openCouncils(t *testing.T, config engine.Config, names ...string) councils {
 	files := fstest.MapFS{
 		"foi.yaml":     {Data: []byte(informationRequest)},
@@ -234,7 +234,8 @@ func TestTheTransferFormAlwaysListsTheReceivers(t *testing.T) {
 	}
 }
 
-// Law 9. The test stops the machine's time, because the engine reads the names of officers again after some seconds.
+// This tests law 9. It freezes the system clock, because the engine reloads the names of officers after some seconds,
+// which would add calls.
 func TestACaseCostsAsManyStoreCallsWith168WardsAsWith3(t *testing.T) {
 	callsWith := func(t *testing.T, wards int) []string {
 		var names []string

@@ -211,7 +211,8 @@ func TestAnAuditFindsAlteredMetadata(t *testing.T) {
 	c, ctx := newNation(t, 2), t.Context()
 	value, err := c.Item(ctx, kv.Metadata.Kind(), "ward-1", "")
 	Must(t, err)
-	// An audit compares these fields. If an existing register gets another or a new value, kv.Metadata needs a new kind.
+	// An audit compares these fields with the configuration log. If a code change makes an existing log give a
+	// different or an additional value, kv.Metadata needs a new kind.
 	const stored = `{"district":"ward-1","title":{"vi":"Xã số 1","en":"Ward number 1"},` +
 		`"position":11,"began":"1970-01-01T00:00:00.000001Z","changed_at":"1970-01-01T00:00:00.000001Z",` +
 		`"decided_until":"2026-12-31T17:00:00Z","codes":["ward-1"],"overseers":{"auditor":["ward-0:office"]},"bound":["ward-0"],` +
@@ -240,7 +241,8 @@ func TestAnAuditFindsAlteredMetadata(t *testing.T) {
 	}
 }
 
-// The epoch takes the position of the record that was lost.
+// The database is rolled back, and a configuration record is lost. The record that begins the new epoch then takes the
+// same position in the log.
 func TestMetadataOfLostConfigLogRecordIsNotStored(t *testing.T) {
 	ctx, s := t.Context(), &SwappedStore{Store: VirtualCity(t).Store}
 	c, earlier := AnotherNode(t, s, nil), VirtualCity(t)

@@ -29,7 +29,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// The environment by which the harness talks to the process it will kill.
+// These environment variables pass settings from the test to the process that it will kill.
 const (
 	crashRounds  = "MOTCUA_CRASH_ROUNDS"
 	crashStore   = "MOTCUA_CRASH_STORE"
@@ -62,8 +62,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// quick are procedures whose limits run out while a round lasts, on a clock on
-// which a second is an hour.
+// quick holds procedures whose limits run out during one round of the test. The engine's clock advances an hour in each
+// real second.
 var quick = map[string]string{
 	"permit": strings.NewReplacer(
 		"within: 5 working days", "within: 3 hours", ", warn_at: [1 working day after]", ", warn_at: [50%, 1 hour after]",
@@ -77,8 +77,8 @@ var quick = map[string]string{
 	"opinion": strings.Replace(ProcedureTexts["opinion"], "within: 2 working days", "within: 1 hour", 1),
 }
 
-// crashStores are the stores on which the process is killed: how a test gets an empty
-// database, and how a process opens it.
+// crashStores lists the stores on which the crash tests run. For each store, fresh creates an empty database, and open
+// opens it.
 var crashStores = map[string]struct {
 	fresh func(t testing.TB) string
 	open  func(ctx context.Context, db string, create bool) (store.Store, error)
@@ -107,9 +107,8 @@ var crashStores = map[string]struct {
 
 const fastClock = 3600
 
-// openFastEngine returns an engine whose clock runs fastClock times as fast as ours since start.
-// Its leases are short, so that the next process need not wait for those of the killed
-// one.
+// openFastEngine returns an engine whose clock shows Monday at the real time start, and runs fastClock times faster
+// than real time. Its leases are short, so that the next process need not wait for those of the killed one.
 func openFastEngine(ctx context.Context, kind, db string, create bool, start time.Time) (*engine.Engine, store.Store, error) {
 	s, err := crashStores[kind].open(ctx, db, create)
 	if err != nil {
@@ -124,8 +123,8 @@ func openFastEngine(ctx context.Context, kind, db string, create bool, start tim
 	return e, s, err
 }
 
-// load is the process that is killed. It runs Run and callers that never pause, and
-// prints each command once the engine has acknowledged it.
+// load is the main function of the process that is killed. It runs the engine and callers that never pause, and prints
+// each command once the engine has acknowledged it.
 func load(db string) error {
 	ctx := context.Background()
 	nanos, err := strconv.ParseInt(os.Getenv(crashStart), 10, 64)
@@ -237,7 +236,8 @@ type harness struct {
 }
 
 func newHarness(t *testing.T, kind string) *harness {
-	// A commit takes real time, so the audit must allow it five real minutes. No such test is parallel.
+	// A commit takes real time, so scale the audit's tolerance to five real minutes. Changing the global is safe,
+	// because these tests do not run in parallel.
 	usual := replay.ClockTolerance
 	replay.ClockTolerance = 5 * time.Minute * fastClock
 	t.Cleanup(func() { replay.ClockTolerance = usual })
@@ -257,7 +257,8 @@ func newHarness(t *testing.T, kind string) *harness {
 // loadDeadline is how long a round waits for the load to acknowledge its first command.
 const loadDeadline = time.Minute
 
-// round starts the load, kills it once life has passed since its first acknowledged command, and checks the store.
+// round starts the load process, kills it when lifetime has passed since its first acknowledged command, and checks the
+// store.
 func (h *harness) round(lifetime time.Duration) {
 	h.t.Helper()
 	ctx, cancel := context.WithTimeout(h.t.Context(), loadDeadline)
@@ -275,7 +276,7 @@ func (h *harness) round(lifetime time.Duration) {
 	var kill *time.Timer
 	n := 0
 	for lines := bufio.NewScanner(out); lines.Scan(); n++ {
-		if kill == nil { // it works
+		if kill == nil { // the first acknowledged command starts the countdown
 			kill = time.AfterFunc(lifetime, func() { _ = cmd.Process.Kill() })
 		}
 		var id, district, caseID string

@@ -30,11 +30,12 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// damages are statements that damage the entry of the case ?1 with the seq ?2.
+// damages holds SQL statements that corrupt one journal entry. Parameter ?1 is the case ID, and ?2 is the entry's
+// sequence number.
 var damages = map[string]string{
 	"garbage": `UPDATE journal SET bytes = x'ff00ff' WHERE case_id = ?1 AND seq = ?2`,
 	"deleted": `DELETE FROM journal WHERE case_id = ?1 AND seq = ?2`,
-	// Only after this one can an opening still be decoded.
+	// This is the only damage after which the entry can still be decoded.
 	"rehashed": `UPDATE journal SET hash = zeroblob(32) WHERE case_id = ?1 AND seq = ?2`,
 	"flipped": `UPDATE journal SET bytes = CAST(substr(bytes, 1, 19) ||
 		iif(substr(bytes, 20, 1) = x'41', x'42', x'41') || substr(bytes, 21) AS BLOB) WHERE case_id = ?1 AND seq = ?2`,
@@ -47,7 +48,7 @@ type damageCity struct {
 	db     *sql.DB
 }
 
-// newDamageCity returns a city whose procedures have the given line added.
+// newDamageCity returns a damageCity in which line is appended to every procedure file.
 func newDamageCity(t *testing.T, line string) *damageCity {
 	path := filepath.Join(t.TempDir(), "city.db")
 	s, err := sqlite.Open(t.Context(), sqlite.Config{Path: path, Mode: sqlite.Create, Virtual: true})
@@ -103,8 +104,8 @@ func (c *damageCity) hasAlert() bool {
 	})
 }
 
-// checkQueries checks that every query over the ward answers, that the lists have the case sound, and that each
-// response lacks the wanted cases.
+// checkQueries checks that every query over the ward succeeds, and that each response reports the cases in want as
+// damaged. The sound parameter is an undamaged case, which the lists must contain.
 func (c *damageCity) checkQueries(when, sound string, want []view.DamagedCase) {
 	c.T.Helper()
 	ctx := c.T.Context()
@@ -131,7 +132,8 @@ func (c *damageCity) checkQueries(when, sound string, want []view.DamagedCase) {
 		c.T.Errorf("%s, AllCases: %d cases and the error %v; damaged are %v", when, len(all), err, want)
 	}
 
-	// Its number would tell An, who may read only her own cases, whose name a damaged case has.
+	// A search must not give the number of a damaged case. An may read only her own cases, and would learn the name of
+	// that case's applicant.
 	found, err := an.Cases(ctx, view.Query{Text: "Trần"})
 	isNamed := func(damaged view.DamagedCase) bool { return damaged.Number != "" }
 	if err != nil || len(found.Cases) == 0 || slices.ContainsFunc(found.AsOf.Damaged, isNamed) {
@@ -165,7 +167,7 @@ func TestADamagedJournalHidesOnlyItsOwnCase(t *testing.T) {
 		for _, isSummarised := range []bool{false, true} {
 			for _, isRestarted := range []bool{false, true} {
 				if !testenv.Full && (!isSummarised || !isRestarted) {
-					continue // the everyday run tries each damage once
+					continue // without the build tag "full", each damage is tried only once
 				}
 				name := fmt.Sprintf("%s/summarised=%v/restarted=%v", kind, isSummarised, isRestarted)
 				t.Run(name, func(t *testing.T) { testDamagedJournal(t, kind, isSummarised, isRestarted) })
@@ -375,7 +377,8 @@ func TestACaseOfWhichOnlyTheSummaryIsLeftIsDamaged(t *testing.T) {
 }
 
 func TestBatchRefusesOnlyTheDamagedCase(t *testing.T) {
-	// The lookup reads a case only if it may be confidential, and then meets the damage before the command does.
+	// Resolving a reference loads the case only if it may be confidential. The damage is then found by the lookup,
+	// before the command runs.
 	for _, line := range []string{"", "confidential: true\n"} {
 		c := newDamageCity(t, line)
 		batch := engine.Batch{Command: engine.Command{Event: "pass", Actor: "an"}}
@@ -443,7 +446,8 @@ func TestABackupCopiesADamagedCase(t *testing.T) {
 	}
 }
 
-// A seal over the placeholder would make the repaired history look rewritten.
+// A backup stores a placeholder for a lost entry. A checkpoint that covered the placeholder would make the history look
+// rewritten once the entry is repaired.
 func TestPlaceholderForLostEntryIsNotCheckpointed(t *testing.T) {
 	c := newDamageCity(t, "")
 	c.damage("deleted", c.Open("").Case, 1)

@@ -38,15 +38,17 @@ units: {desk: {head: alice, officers: {alice: [clerk, checker]}}}
 `
 )
 
-// deployment is a program whose file keeper.yaml decides the versions of the borough.
+// deployment simulates successive starts of a program that embeds the engine. Its file keeper.yaml determines which
+// procedure versions the borough runs.
 type deployment struct {
 	*testing.T
 	store  store.Store
-	keeper string // the district of keeper.yaml
+	keeper string // the district that keeper.yaml describes
 	city   *City  // of the last start
 }
 
-// forEachKeeper runs a test for an independent borough and for a county's ward. Both begin with version 1.
+// forEachKeeper runs a test twice: once where the borough chooses its own versions, and once where its county chooses
+// them. Both runs begin with version 1.
 func forEachKeeper(t *testing.T, test func(*deployment)) {
 	for _, keeper := range []string{"borough", "county"} {
 		t.Run(keeper, func(t *testing.T) {
@@ -59,7 +61,8 @@ func forEachKeeper(t *testing.T, test func(*deployment)) {
 	}
 }
 
-// files returns a release. edits are pairs of an old and a new text, for all its files.
+// files returns the files of a release of the program, with the given revision of keeper.yaml and version of the
+// licence. The edits are pairs of an old and a new text, and apply to all files.
 func (d *deployment) files(revision, version int, edits ...string) fstest.MapFS {
 	texts := map[string]string{
 		"keeper":  Replaced(ownBorough, "{version: 1}", "{}"),
@@ -79,7 +82,8 @@ func (d *deployment) files(revision, version int, edits ...string) fstest.MapFS 
 	return files
 }
 
-// start starts the program, and checks the borough's version and the warning, which is empty for none.
+// start starts the program with files, and checks the borough's procedure version and the logged warning. An empty
+// warning means that none is expected.
 func (d *deployment) start(files fstest.MapFS, version int, warning string) {
 	d.Helper()
 	var logged string
@@ -107,7 +111,7 @@ func (d *deployment) adopt(adoption admin.Adoption) error {
 	return ErrOf(admin.For(d.city.InDistrict(d.keeper)).Adopt(d.Context(), adoption))
 }
 
-// load loads the keeper and the procedure of a release by hand.
+// load loads keeper.yaml and the procedure of a release as an administrator would, without a restart.
 func (d *deployment) load(files fstest.MapFS, options admin.LoadOptions) error {
 	keeper := source.File{Name: "keeper.yaml", Text: files["keeper.yaml"].Data}
 	keeper.Beside = func(name string) ([]byte, error) { return files.ReadFile(name + ".yaml") }
@@ -125,7 +129,8 @@ func wantInvalid(t *testing.T, err error, want string) {
 	}
 }
 
-// refuseStart checks that a start fails, and writes no record, procedure or digest.
+// refuseStart checks that starting with files fails with the message want, and stores no configuration record,
+// procedure or digest.
 func refuseStart(t *testing.T, s store.Store, files fstest.MapFS, want string) {
 	t.Helper()
 	stored := func() string {
@@ -294,7 +299,7 @@ func TestDeploymentReopensClosedDayOnlyThroughExportedFile(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 1, closesNovember16...), 1, "")
 		d.start(d.files(3, 1), 1, "stay closed, although the file omits them: 2026-11-16")
-		// A program's file is no export, even if it was once copied from one.
+		// A file that the program is started with does not count as an export, even if it was once copied from one.
 		d.start(d.files(4, 1, "revision:", "base: 9-0123456789abcdef.5edd68b9\nrevision:"), 1, "stay closed")
 		d.wantClosed(true)
 
@@ -418,7 +423,8 @@ func TestDeploymentStartsAfterAShippedProcedureHasChanged(t *testing.T) {
 	}
 }
 
-// 0.5.0 stored a digest without versions, and started whatever had changed under the same revision.
+// Release 0.5.0 stored a digest that did not cover procedure versions, and it started even if they had changed under
+// the same revision.
 func TestDeploymentStartsWithAnOldDigest(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		files := d.files(1, 1)

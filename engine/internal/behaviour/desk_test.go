@@ -62,7 +62,7 @@ procedures: {licence: {version: 1}, secret: {version: 1}}
 `, name)
 }
 
-// twoWards is a city whose wards "ward" and "near" receive for each other.
+// twoWards is a city whose wards "ward" and "near" receive applications for each other.
 type twoWards struct {
 	*testcity.City
 	t *testing.T
@@ -89,7 +89,7 @@ func licenceFor(owner string) engine.Opening {
 	return engine.Opening{Procedure: "licence", Applicant: owner, Command: engine.Command{Input: map[string]any{"owner": owner}}}
 }
 
-// receive opens a case in "ward" as An of a district.
+// receive opens a case in "ward", acting as the officer An of the district home.
 func (d twoWards) receive(home, owner string) engine.Result {
 	d.t.Helper()
 	result, err := d.AsOfficer(home, "an").InDistrict("ward").OpenCase(d.t.Context(), licenceFor(owner))
@@ -114,7 +114,7 @@ func isNotYours(err error) bool {
 	return ok && refused.Detail.Code == casefile.CodeNotYours
 }
 
-// Each ward has a Chi, and only that of "ward" has signed.
+// Each ward has an officer called Chi, and only the one in "ward" has signed.
 func TestAListByWorkerOmitsTheWorkOfANamesakeInAnotherDistrict(t *testing.T) {
 	d := newTwoWards(t)
 	testcity.Must(t, d.send("ward", "chi", d.receive("near", "Minh").Case, "sign"))

@@ -88,7 +88,7 @@ func TestAnErasureRemovesTheBytesOfDraftsFromSQLite(t *testing.T) {
 	}
 }
 
-// An erasure can find a draft but no value, for example when it is repeated or is passed on to a child case.
+// An erasure can find a draft but no stored value, for example when it is repeated or is passed on to a child case.
 func TestErasingOnlyADraftRemovesItsBytesFromSQLite(t *testing.T) {
 	c := newDraftedCase(t)
 	Must(t, kv.EraseCase(t.Context(), c.Store, store.Key{District: "ward", Case: uuid.MustParse(c.id)}))

@@ -82,7 +82,8 @@ func TestRepeatedCommandReturnsFirstResult(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.MustDo(id, "sign", "chi", Monday.Add(2*time.Hour))
-	cmd.At, cmd.IfMatch = Monday.Add(3*time.Hour), c.ETagAt(id, 1) // neither is part of its content
+	// neither field counts as part of the command's content
+	cmd.At, cmd.IfMatch = Monday.Add(3*time.Hour), c.ETagAt(id, 1)
 	second, err := c.Do(t.Context(), id, cmd)
 	if err != nil || !second.Replayed || second.Seq != first.Seq || entryOf(second).To != "sign" {
 		t.Fatalf("again: %+v, %v", second, err)
@@ -138,7 +139,7 @@ func TestIfMatchIgnoresTimerExpiryButDetectsOtherCommands(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	late := Monday.AddDate(0, 0, 2)
-	// The engine's own expiry does not make a caller stale.
+	// An expiry that the engine itself wrote does not invalidate the caller's ETag.
 	if _, err := c.Do(t.Context(), id, engine.Command{Event: "claim", Actor: "an", IfMatch: c.ETagAt(id, 1), At: late}); err != nil {
 		t.Fatal(err)
 	}
@@ -225,7 +226,7 @@ func TestCommandWithExplicitTimeRequiresVirtualClock(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	cmd := engine.Command{Event: "pass", Actor: "an"}
-	a, err := c.Do(t.Context(), id, cmd) // without one: the last instant
+	a, err := c.Do(t.Context(), id, cmd) // a command without a time gets the clock's current time
 	if err != nil || !a.At.Equal(Monday) {
 		t.Errorf("Do without an instant wrote at %v, %v; want %v", a.At, err, Monday)
 	}
@@ -260,7 +261,7 @@ func (s unreadableNames) Items(ctx context.Context, kind, district string) ([]st
 	return nil, errors.New("connection lost")
 }
 
-// An accepted command is answered, with ids, even if names cannot be read. A query says so.
+// If officers' names cannot be read, the result of an accepted command shows their IDs. A query returns the error.
 func TestCommandResultFallsBackToIDsIfNamesAreUnreadable(t *testing.T) {
 	c := AnotherNode(t, unreadableNames{VirtualCity(t).Store}, nil)
 	opened := c.Open("")

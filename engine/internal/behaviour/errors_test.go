@@ -14,7 +14,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
-// commandLine matches the program's name before a verb, a noun with its verb, and a flag.
+// commandLine matches text that refers to the command line, such as "motcua serve", "case open" or a flag.
 var commandLine = regexp.MustCompile(`(^|[^a-z])--[a-z]|motcua (init|serve|demo|audit|backup|report|export|watch|help)\b|` +
 	`motcua (case|district|procedure|calendar|token|work|db)\b|` +
 	`\b(case (open|do|show|list|due|erase|watch)|district (load|show|list|history|erase)|procedure (lint|publish|show|list|new)|token (new|list|revoke))\b`)

@@ -26,8 +26,8 @@ import (
 // succeeds.
 type operation struct {
 	name string
-	// before brings a fresh city to where the operation starts and returns the
-	// case it is about, empty for none.
+	// before prepares a fresh city for the operation. It returns the case that the operation acts on, or "" if there is
+	// none.
 	before func(*City) string
 	do     func(context.Context, *City, string) error
 	// ward and police are the kinds of the entries that the operation adds in each district.
@@ -106,8 +106,8 @@ func stateOf(c *City) (ward, police string) {
 // writes are the methods that change the store.
 var writes = []string{"Commit", "Append", "PutDefinitions", "Erase", "SetCursor", "PutItems", "Summarise", "Lease", "SetSecret", "Advance"}
 
-// diagnosticsOf returns the ways in which a call can go wrong: it fails or hangs, and a write
-// does so before or after its effect.
+// diagnosticsOf returns the faults to inject into a store call. Any call can fail or hang, and a write can do so before
+// or after it takes effect.
 func diagnosticsOf(call string) []storetest.Fault {
 	if slices.Contains(writes, call) {
 		return []storetest.Fault{{Persistent: true}, {After: true}, {Hang: true}, {After: true, Hang: true}}
@@ -146,7 +146,7 @@ func withFakeClock(t *testing.T, f func(*testing.T)) {
 	})
 }
 
-// run does the operation with a fault, then again without, and returns the store calls
+// run performs the operation with the injected fault f, and then retries it without a fault. It returns the store calls
 // of the first attempt.
 func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 	t.Helper()
@@ -181,8 +181,8 @@ func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 	return calls
 }
 
-// newLoadedStore returns a store with the city's registers and definitions, copied from one
-// into which they were loaded.
+// newLoadedStore returns a new store with the city's configuration logs and procedures. It copies them from a template
+// store, which is loaded only once.
 func newLoadedStore(t *testing.T) *memory.Store {
 	t.Helper()
 	foundation.Do(func() { template = memory.New(memory.Config{Virtual: true}); NewCity(t, template, nil) })

@@ -24,7 +24,7 @@ func TestLoginIsLimitedToTenApplicationsPerDayAndDistrict(t *testing.T) {
 	Must(t, c.Advance(ctx, march(3, 9)))
 	pat := login(c, portal, "pat")
 
-	// What the desk has entered under the same id is not the login's.
+	// A case that the desk enters under the same applicant ID does not count towards the login's quota.
 	atDesk := PermitOpening("")
 	atDesk.At, atDesk.Applicant = time.Time{}, "pat"
 	Must(t, ErrOf(c.OpenCase(ctx, atDesk)))
@@ -36,7 +36,7 @@ func TestLoginIsLimitedToTenApplicationsPerDayAndDistrict(t *testing.T) {
 	}
 	first, err := pat.Apply(ctx, applications[0])
 	Must(t, err)
-	Must(t, ErrOf(pat.Do(ctx, first.Number, first.Actions[0].ID, nil))) // a withdrawal frees no place
+	Must(t, ErrOf(pat.Do(ctx, first.Number, first.Actions[0].ID, nil))) // a withdrawal does not restore the quota
 
 	var results [len(applications) - 1]error
 	Together(len(results), func(i int) (engine.Result, error) {
@@ -63,7 +63,7 @@ func TestLoginIsLimitedToTenApplicationsPerDayAndDistrict(t *testing.T) {
 	elsewhere.District = "hamlet"
 	Must(t, ErrOf(pat.Apply(ctx, elsewhere)))
 
-	// The day is the district's. That of UTC goes on for seven more hours.
+	// The quota resets at the district's local midnight, seven hours before midnight UTC.
 	Must(t, c.Advance(ctx, march(4, 0).Add(-time.Minute)))
 	if _, err := pat.Apply(ctx, permitApplication(t, pat)); !errors.Is(err, errs.ErrQuota) {
 		t.Errorf("before midnight: %v", err)

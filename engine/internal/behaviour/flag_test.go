@@ -58,7 +58,8 @@ func TestStalledCaseFlagReachesSubscribersOnce(t *testing.T) {
 	c.CheckAudit()
 }
 
-// impatientIndicators flag a late step five minutes after its last move, while that move can still be taken back.
+// impatientIndicators is an indicator set that flags a late step five minutes after its last transition, while that
+// transition can still be taken back.
 const impatientIndicators = `
 language: 1
 framework: impatient
@@ -69,7 +70,7 @@ indicators:
 `
 
 func TestFlagEntryDoesNotBlockOfficersNextCommand(t *testing.T) {
-	// Without its extension, the move "more" leaves the case in the step, and the step late.
+	// Without its extension, the transition "more" leaves the case in the same step, and the step stays late.
 	permit := Replaced(ProcedureTexts["permit"], ", at_most: 1, extends: {legal: 3 working days}", "")
 	stepDue := stalledAt.AddDate(0, 0, -1)
 

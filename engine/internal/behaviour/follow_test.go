@@ -53,7 +53,7 @@ func TestAuditDetectsForgedPredecessorInOpening(t *testing.T) {
 	c := VirtualCity(t)
 	first := c.Open("").Case
 	second := openFollowing(c, first, Monday.AddDate(0, 0, 1))
-	// The same opening once more, made by a store that lies about the receipt.
+	// Store a copy of the opening that states a false opening time for its predecessor.
 	e := c.Entries("ward", second.ID)[0]
 	o := *e.Opening
 	o.Case, o.Predecessor.FirstOpened = "00000000-0000-7000-8000-000000000002", Monday.Add(time.Hour)

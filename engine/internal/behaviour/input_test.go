@@ -95,7 +95,7 @@ func TestOneRefusalListsEveryBadKey(t *testing.T) {
 		}
 	}
 
-	// Whoever may not make the move learns nothing about its input.
+	// A caller who may not make the transition learns nothing about its input.
 	bad := map[string]any{"form": ScanID, engine.KeyStated: "noon"}
 	_, err = c.Do(t.Context(), opened.Case, engine.Command{Event: "pass", Actor: engine.ActorApplicant, Input: bad})
 	if RefusalCode(err) != "not_yours" || badInputs(err) != "" {
@@ -136,7 +136,7 @@ func TestTextThatLooksLikeAnUploadIsTheValueOfItsField(t *testing.T) {
 	}
 }
 
-// That is what --doc and --on-paper send, if they name a field.
+// The flags --doc and --on-paper send these values if they are given the name of a data field.
 func TestFileIsRefusedAsValueOfDataField(t *testing.T) {
 	c, _, _ := cityWithAttachments(t)
 	for _, name := range []string{ScanID, engine.OnPaper} {

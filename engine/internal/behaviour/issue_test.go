@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// releasing is a permit whose signature issues a redacted copy, which the desk has filed before.
+// releasing edits the permit so that its signature issues a redacted copy, which the desk has filed earlier.
 var releasing = strings.NewReplacer(
 	"documents: {", "documents: {original: Bản gốc | Original, redacted: Bản đã che | Redacted copy, ",
 	"everywhere:\n", "everywhere:\n  file: {title: Lưu | File, by: desk, needs: [\"original?\", \"redacted?\"]}\n",

@@ -18,14 +18,14 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// serverStore is a store on a server.
+// serverStore is a store that claims to run on another machine.
 type serverStore struct{ *storetest.Faulty }
 
 func (serverStore) WallTime(context.Context) (time.Time, error) { return time.Now(), nil }
 func (serverStore) IsElsewhere(context.Context) (bool, error)   { return true, nil }
 
-// A node spares a program's requests the reading of token and register. All the same, a revocation or a
-// dismissal holds on every node from the instant at which it is acknowledged.
+// A node caches tokens and configuration logs, so that a program's requests need not read them. Even so, a revocation
+// or a dismissal must take effect on every node as soon as it is acknowledged.
 func TestRevocationAndDismissalTakeEffectOnEveryNodeImmediately(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))

@@ -80,7 +80,7 @@ func noteCommand() engine.Command {
 	return engine.Command{Event: engine.Note, Actor: "gus", Input: map[string]any{engine.KeyReason: "Seen"}}
 }
 
-// wantCaseOfKey fails the test unless a client reads the case with a number under a key. It returns the case.
+// wantCaseOfKey reads the case with the given external key, checks its number, and returns the case.
 func wantCaseOfKey(t *testing.T, client *engine.Client, key, number string) view.CaseDetail {
 	t.Helper()
 	got, err := client.Case(t.Context(), key)

@@ -21,8 +21,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// In the led ward, Son chairs the committee, and Tam heads the centre below it. Below that is the
-// desk, whose head Uyen has no role in the procedure. Hoa heads the archive, which holds no case.
+// ledWard is a ward with a hierarchy. Son chairs the committee, and Tam heads the centre below it. Below that is the
+// desk, whose head Uyen has no role in the procedure. Hoa heads the archive, which has no case.
 const ledWard = `language: 1
 district: ward
 calendar: vietnam
@@ -39,7 +39,7 @@ roles:
 procedures: {permit: {version: 1}}
 `
 
-// led is the led ward with a case that An claimed on Monday, and has left alone for two weeks.
+// led is a city with ledWard and one case, which An claimed on Monday and has left alone for two weeks.
 type led struct {
 	*City
 	id     string

@@ -19,7 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// tornStore is a store in which appending to a register fails after a number of calls.
+// tornStore is a store in which appending to a configuration log fails after a number of calls.
 type tornStore struct {
 	store.Store
 	left int
@@ -48,7 +48,7 @@ func TestInterruptedMergerIsCompletedByNextLoad(t *testing.T) {
 			t.Fatalf("loading the merger again = %+v, %v; want no record of its own and %d in the one continued ward", l, err, want)
 		}
 	}
-	// The file may forget whom the ward continues; the register does not.
+	// The file may omit the key "continues" now, because the configuration log has recorded the merger.
 	l, err := c.TryLoad(strings.Replace(MergedWard, "continues: ward\n", "", 1), admin.LoadOptions{})
 	if err != nil || l.Records != 0 || len(l.Continued) != 1 {
 		t.Fatalf("loading without «continues» = %+v, %v; want no record and one continued ward", l, err)
@@ -71,11 +71,12 @@ func TestDistrictFileAuthorMustAlreadyBeOfficer(t *testing.T) {
 	withHoa := func(file string) string { return strings.Replace(file, "an: [desk]", "hoa: [desk], an: [desk]", 1) }
 	load("hoa", withHoa(Ward), errs.ErrInvalid) // a newcomer
 	load("an", withHoa(Ward), nil)
-	load("hoa", Ward, nil) // she signs her own leaving
+	load("hoa", Ward, nil) // she may load the file that removes her
 	load("hoa", withHoa(Ward), errs.ErrInvalid)
 	load("hoa", withHoa(MergedWard), errs.ErrInvalid)
 	load("an", withHoa(MergedWard), nil)
-	load("hoa", strings.Replace(withHoa(Ward), "district: ward", "district: new", 1), nil) // nobody served there before
+	// a new district has no earlier officers
+	load("hoa", strings.Replace(withHoa(Ward), "district: ward", "district: new", 1), nil)
 }
 
 func TestDroppingProcedureWithOpenCasesGivesWarning(t *testing.T) {
@@ -146,8 +147,8 @@ func TestOverviewCountsWardOnceAfterAnotherNodeMergesIt(t *testing.T) {
 	}
 }
 
-// A ward that sends child cases to a district sends them to the district that continues
-// it from then on, whatever its own file says.
+// After a merger, child cases that were sent to the old district go to the merged district, even if the sending ward's
+// file still names the old one.
 func TestNewChildCasesGoToSuccessorDistrict(t *testing.T) {
 	c := VirtualCity(t)
 	joined := strings.NewReplacer(
@@ -180,8 +181,8 @@ func TestNewChildCasesGoToSuccessorDistrict(t *testing.T) {
 	c.CheckAudit()
 }
 
-// An id in two merging wards is one person if both give it the same name and login.
-// Otherwise it is two people whom nobody could tell apart.
+// An officer ID that occurs in two merging wards is one person if both wards give it the same name and login. Otherwise
+// the merger is refused, because the two people could not be told apart.
 func TestMergerAcceptsSharedOfficerIDOnlyForSamePerson(t *testing.T) {
 	for _, second := range []struct {
 		person string

@@ -30,8 +30,8 @@ const (
 	linearCallers = 16
 	linearRounds  = 12
 	linearCases   = 3
-	// linearLost is how many calls on one case may end without an answer: each
-	// may take effect at any time after, and doubles the orders to look at.
+	// linearLost limits how many calls on one case may end without an answer. Each such call may take effect at any
+	// later time, and so doubles the number of orders that the checker must try.
 	linearLost = 5
 )
 
@@ -96,7 +96,8 @@ func (h *callHistory) ask(ctx context.Context, c *City, w modelCall) (modelResul
 	return modelResult{gotEntry, a.Seq, entryOf(a).Assignee.Officer}, nil
 }
 
-// baseAt returns the base of the entry that a call expects. An entry that does not exist gets a base that no journal has.
+// baseAt returns the ETag of the entry that a call expects to be the last, or "" if the call expects none. For an entry
+// that does not exist, it returns an ETag that matches no journal.
 func baseAt(ctx context.Context, c *City, w modelCall) string {
 	if w.expect == 0 {
 		return ""
@@ -108,8 +109,8 @@ func baseAt(ctx context.Context, c *City, w modelCall) string {
 	return record.NewETag(w.expect, [32]byte{1}).String()
 }
 
-// read reads a case. An asks a client, which projects it. Binh loads it from the store,
-// which is what the next command is decided on.
+// read reads a case in one of two ways. The actor An queries it through a client. Binh loads it directly from the
+// store, and so sees the state on which the next command is decided.
 func read(ctx context.Context, c *City, w modelCall) (modelResult, error) {
 	if w.actor == "an" {
 		v, err := c.Case(ctx, w.c)
@@ -140,8 +141,8 @@ func isPastDeadline(ctx context.Context) bool {
 	return bound && !time.Now().Before(end)
 }
 
-// work is one caller: it reads, commands with and without an expectation,
-// sends one command twice at once, and sometimes gives up waiting.
+// work runs one caller. The caller reads cases and sends commands with and without IfMatch. It sometimes sends one
+// command twice concurrently, and sometimes gives up waiting.
 func (h *callHistory) work(ctx context.Context, caller int) {
 	rnd := rand.New(rand.NewSource(int64(caller)))
 	seen, took := make([]int64, len(h.cases)), time.Millisecond
@@ -156,7 +157,8 @@ func (h *callHistory) work(ctx context.Context, caller int) {
 		case n == 0 && rnd.Intn(2) == 0, w.event == wantOpen:
 			w.event, w.command, w.actor = wantOpen, w.c, "an"
 		case w.event != wantCase && rnd.Intn(2) == 0:
-			w.expect = seen[i] + 1000*int64(rnd.Intn(8)/7) // mostly what it saw, and else an entry that never exists
+			// usually the last entry seen, and otherwise one that never exists
+			w.expect = seen[i] + 1000*int64(rnd.Intn(8)/7)
 		}
 		begun := time.Now()
 		var got modelResult
@@ -192,7 +194,8 @@ func (h *callHistory) runConcurrently(ctx context.Context) {
 	all.Wait()
 }
 
-// checkLinearizable has run make calls on an empty store, and returns an error if they are not linearizable.
+// checkLinearizable calls run on a city in the empty store s, and returns an error if the recorded calls are not
+// linearizable.
 func checkLinearizable(t *testing.T, s store.Store, run func(*callHistory, context.Context)) error {
 	c := NewCity(t, s, nil)
 	h := &callHistory{engines: []*City{c, AnotherNode(t, s, nil)}, lost: make([]atomic.Int32, linearCases)}

@@ -18,11 +18,12 @@ import (
 const (
 	shortJournal = 10
 	longJournal  = 1000
-	// longCeiling is how many times as much as without a long journal a move or a work list may cost with one.
+	// longCeiling is the highest acceptable ratio between the cost of a transition or a worklist with a long journal
+	// and its cost with a short one.
 	longCeiling = 2
 )
 
-// The node remembers the findings of a long journal. Neither an answer nor the passing of time may leave them stale.
+// The node caches the findings of a long journal. Neither an answer nor the passing of time may leave them stale.
 func TestCachedFindingsOfLongCaseNeverGoStale(t *testing.T) {
 	ward := newBouncingWard(t)
 	long := ward.openCases(1, 70)[0]
@@ -58,7 +59,8 @@ func TestCachedFindingsOfLongCaseNeverGoStale(t *testing.T) {
 	}
 }
 
-// BenchmarkTransitionOfLongCase compares a move of a case with 1,000 entries to one of a case with ten, on a warm node.
+// BenchmarkTransitionOfLongCase compares a transition in a case with 1,000 entries to one in a case with ten, on a node
+// with warm caches.
 func BenchmarkTransitionOfLongCase(b *testing.B) {
 	for _, isOverdue := range []bool{false, true} {
 		for _, describes := range []bool{false, true} {
@@ -73,8 +75,8 @@ func BenchmarkTransitionOfLongCase(b *testing.B) {
 	}
 }
 
-// compareTransitions measures a hundred pairs of moves in a new ward. A move lengthens its case, so many short cases take
-// turns.
+// compareTransitions measures a hundred pairs of transitions in a new ward. Each transition lengthens its journal, so
+// the short side rotates through many cases.
 func compareTransitions(b *testing.B, costs *longCosts, isOverdue, describes bool) {
 	ward := newBouncingWard(b)
 	long := ward.openCases(1, longJournal)[0]
@@ -100,8 +102,8 @@ func compareTransitions(b *testing.B, costs *longCosts, isOverdue, describes boo
 	}
 }
 
-// BenchmarkWorkListWithLongCase compares a work list of 40 cases, one of which has 1,000 entries, to one in which all
-// have ten. Before each list that is measured, that case is moved.
+// BenchmarkWorkListWithLongCase compares two worklists of 40 cases. In one, a case has 1,000 entries, and in the other
+// all have ten. That case makes a transition before each measurement.
 func BenchmarkWorkListWithLongCase(b *testing.B) {
 	for _, isOverdue := range []bool{false, true} {
 		for _, when := range []listTime{firstAfterTransition, beforeSummary, afterSummary} {
@@ -116,7 +118,8 @@ func BenchmarkWorkListWithLongCase(b *testing.B) {
 	}
 }
 
-// listTime says which work list after a move is measured. Only the first has to run the detectors over the long journal.
+// listTime says which worklist query after a transition is measured. Only the first query has to run the detectors over
+// the long journal.
 type listTime string
 
 const (
@@ -246,7 +249,7 @@ func (s *costSamples) measure(do func()) {
 	s.allocs = append(s.allocs, float64(after.Mallocs-before.Mallocs))
 }
 
-// report gives the ratios of the medians, beside their ceiling.
+// report reports the ratios between the long and the short medians, and longCeiling for comparison.
 func (c *longCosts) report(b *testing.B) {
 	median := func(all []float64) float64 { return slices.Sorted(slices.Values(all))[len(all)/2] }
 

@@ -69,7 +69,8 @@ func pileUp(t *testing.T, c *City, wards []string) (stop func()) {
 	}
 }
 
-// useWard opens, moves, lists and finds in a ward. It gives each request a second, and returns the first error.
+// useWard opens a case in a ward, makes a transition, lists cases and searches. It allows each request a second, and
+// returns the first error.
 func useWard(ctx context.Context, c *City, district string) error {
 	clerk, o := c.As(view.Identity{District: district, Officer: "an"}), PermitOpening("")
 	o.At = time.Time{}
@@ -103,8 +104,8 @@ func useWard(ctx context.Context, c *City, district string) error {
 
 var errLate = errors.New("no answer within a second")
 
-// answersWithinASecond uses some wards, again and again for a while. A late answer fails the test if it is the last of
-// so many tries in a row. Any other error fails it at once.
+// answersWithinASecond calls useWard on each ward repeatedly for the given duration. It fails the test if a ward
+// answers late in tries consecutive attempts, or returns any other error.
 func answersWithinASecond(t *testing.T, c *City, during time.Duration, tries int, wards ...string) {
 	t.Helper()
 	for start, isFirst := time.Now(), true; isFirst || time.Since(start) < during; isFirst = false {
@@ -132,7 +133,8 @@ func TestNodesServeTwoWardsBesideALockedOne(t *testing.T) {
 	Must(t, ErrOf(tx.Exec(`select from motcua.district where name = 'locked' for update`)))
 	stop := pileUp(t, c, []string{"locked"})
 	defer stop()
-	// The lock and the callers stay, so a ward that waits for them is late at every try. Load delays only some.
+	// The lock and its callers persist, so a ward that they block is late at every try. A busy machine delays only some
+	// tries.
 	const tries = 5
 	answersWithinASecond(t, c, 3*time.Second, tries, "east", "west")
 

@@ -25,7 +25,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// spreadStore is a store on several machines.
+// spreadStore is a store that acts as if its districts were on different machines.
 type spreadStore struct{ *storetest.Faulty }
 
 func (spreadStore) MixesDistricts() bool { return false }
@@ -45,7 +45,7 @@ func spreadCity(t *testing.T) (*City, spreadStore) {
 	c.Load(strings.Replace(Police, "roles: {", `roles: {auditor: ["ward:office"], `, 1))
 	c.Load(wardNamed("east"))
 	c.Load(wardNamed("west"))
-	time.Sleep(time.Second) // a record counts only after its instant
+	time.Sleep(time.Second) // a configuration record takes effect only after its timestamp
 	return c, s
 }
 
@@ -112,7 +112,7 @@ func TestOutageOfOneDistrictDoesNotAffectOthers(t *testing.T) {
 					time.Sleep(time.Until(due) - time.Minute)
 					if s.Inject(diag); isNewNode {
 						c = OpenCity(t, engine.Config{Store: s})
-						_, err := c.Now(ctx) // judges the clock, under a mutex at which a bubble cannot wait
+						_, err := c.Now(ctx) // check the clock now: that takes a mutex, on which synctest cannot wait
 						Must(t, err)
 					}
 					defer StartRun(t, c.Engine)()
@@ -178,7 +178,8 @@ func TestOutageOfOneDistrictDoesNotAffectOthers(t *testing.T) {
 	}
 }
 
-// namesWhatItLacks checks the documents about all wards while the police are down.
+// namesWhatItLacks checks that queries over all districts still answer within a second while the police are down, and
+// report the police as missing.
 func namesWhatItLacks(t *testing.T, c *engine.Client) {
 	t.Helper()
 	ctx, start := t.Context(), time.Now()
@@ -231,7 +232,8 @@ func (s lockedStore) Commit(ctx context.Context, changes []store.Change) ([]stor
 	return s.Store.Commit(ctx, changes)
 }
 
-// More wards are locked than are worked on at a time. One of them is asked for an opinion by the ward.
+// The number of locked districts exceeds the number that the scheduler works on at a time. The ward also asks one
+// locked district for an opinion.
 func TestTimersFireWhileOtherWardsAreLocked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
@@ -249,7 +251,8 @@ func TestTimersFireWhileOtherWardsAreLocked(t *testing.T) {
 		stop := StartRun(t, locked.Engine)
 		_, err := locked.Do(t.Context(), asking, engine.Command{Event: "consult", Actor: "an"})
 		Must(t, err)
-		// The timers of the locked wards fall due at the same instant. If they get all turns, they keep them for a second.
+		// The timers of the locked wards fall due at the same time. Those wards may occupy all of the scheduler's
+		// workers, but only for a second.
 		time.Sleep(time.Until(due) + time.Second + 100*time.Millisecond)
 		if got := EntryKinds(c.Entries("ward", id)); got != "opened expired" {
 			t.Errorf("a second after its due: %s", got)

@@ -212,8 +212,8 @@ func TestANodeThatLostItsLeaseWritesNothing(t *testing.T) {
 	})
 }
 
-// refencingStore is a store that gives a new fence with every lease and one due case with
-// every page. It records the fences under which each case was read and written.
+// refencingStore is a store that returns a new fence (fencing token) with every lease, and only one due case per page.
+// It records the fences under which each case was read and written.
 type refencingStore struct {
 	store.Store
 
@@ -244,7 +244,7 @@ func (s *refencingStore) Commit(ctx context.Context, changes []store.Change) ([]
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for i := range changes {
-		// A flag is no part of a sweep, and is guarded by its sequence number alone.
+		// Flag entries are not written by a sweep. They carry no fence, and are guarded only by their sequence number.
 		if entry, _ := record.DecodeEntry(changes[i].Entries[0]); entry.Kind != journal.Flagged {
 			s.written[changes[i].Row.Case] = changes[i].Fence
 		}
@@ -253,8 +253,8 @@ func (s *refencingStore) Commit(ctx context.Context, changes []store.Change) ([]
 	return s.Store.Commit(ctx, changes)
 }
 
-// A sweep renews its lease for the next page while the cases of the last are still being
-// settled. They must not read the fence that it writes.
+// A sweep renews its lease for the next page while the cases of the previous page are still being processed. Those
+// cases must be written under the fence with which they were read.
 func TestASweepKeepsTheFenceOfEachPage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const cases = 20
@@ -285,7 +285,7 @@ func TestASweepKeepsTheFenceOfEachPage(t *testing.T) {
 // remoteStore is a store on another machine, whose clock may differ from ours.
 type remoteStore struct {
 	store.Store
-	ahead atomic.Int64 // of ours
+	ahead atomic.Int64 // how far the store's clock is ahead of ours
 	gone  atomic.Bool
 	delay atomic.Int64 // until the next reading of the clock arrives
 }
@@ -301,7 +301,8 @@ func (r *remoteStore) WallTime(context.Context) (time.Time, error) {
 	return now, nil
 }
 
-// A node's clock is behind the store's by as long as its last reading took to arrive. That must hide nothing.
+// A node's clock lags behind the store's by the time that its last reading took to arrive. This lag must not hide a
+// command that another node has acknowledged.
 func TestAQuerySeesWhatAnotherNodeHasAcknowledged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))

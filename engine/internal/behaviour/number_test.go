@@ -20,8 +20,8 @@ import (
 // callersOfNode is how many openings are under way at once on each of three nodes.
 const callersOfNode = 34
 
-// openMany is a node that is killed. Its callers open cases without pause and print the
-// numbers that they get.
+// openMany is the main function of a node that is killed. Its callers open cases without pause, and print the numbers
+// that they get.
 func openMany(db string) error {
 	ctx := context.Background()
 	nanos, err := strconv.ParseInt(os.Getenv(crashStart), 10, 64)
@@ -49,7 +49,7 @@ func openMany(db string) error {
 	select {}
 }
 
-// openWithRetries opens a case by the engine's own clock.
+// openNow opens a case at the engine's current time. If id is empty, it generates a command ID.
 func openNow(ctx context.Context, e *engine.Engine, id string) (engine.Result, error) {
 	if id == "" {
 		var err error
@@ -67,7 +67,7 @@ func openNow(ctx context.Context, e *engine.Engine, id string) (engine.Result, e
 // and a retry gets the number that was acknowledged.
 func TestCaseNumbersStayGaplessAndUniqueWhenNodesAreKilled(t *testing.T) {
 	h := newHarness(t, "postgres")
-	told := map[string]string{} // numbers by command
+	told := map[string]string{} // case numbers by command ID
 	for range 2 {
 		var nodes sync.WaitGroup
 		var mu sync.Mutex

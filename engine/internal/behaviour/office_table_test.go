@@ -76,7 +76,7 @@ steps:
   seal: {owner: clerk, within: "0,5 ngày", duty: Đóng dấu}
 `
 
-// inventedTables returns [orchardTable] and, in the full run, [ferryTable].
+// inventedTables returns [orchardTable] and, with the build tag "full", [ferryTable].
 func inventedTables() []tableRun {
 	tables := []tableRun{{name: "orchard", level: "commune", table: orchardTable}}
 	if testenv.Full {
@@ -96,9 +96,9 @@ func sampleTables(t *testing.T) []tableRun {
 	return tables
 }
 
-// publishedRow is a row of a table, with its time in one column.
+// publishedRow is one step of a procedure's published table, with its duration for one class of case.
 type publishedRow struct {
-	name     string  // of the step, and of its onward move
+	name     string  // of the step, and of the transition that completes it
 	at       string  // the other office that does it, or ""
 	rank     string  // of whoever does it
 	waitsFor string  // "date", "applicant" or ""
@@ -136,7 +136,8 @@ func isWeekend(at time.Time) bool {
 	return at.Weekday() == time.Saturday || at.Weekday() == time.Sunday
 }
 
-// end returns when a row ends if it begins at start and takes its whole time, by the calendar "weekdays".
+// end returns the time at which the row's step ends if it begins at start and takes its whole duration. It counts by
+// the calendar "weekdays".
 func (row publishedRow) end(start time.Time) time.Time {
 	at := start.In(vietnam)
 	switch row.waitsFor {
@@ -167,7 +168,7 @@ type tableRun struct {
 	roles              []string // more entries for the roles of "home"
 }
 
-// districtOfOffice returns the id of the district that an office is, if it is bound.
+// districtOfOffice returns the ID of the district that stands for another office when tableRun.isBound is set.
 func districtOfOffice(at string) string { return strings.ReplaceAll(at, "_", "-") }
 
 // open loads the districts of a run, and opens its case on [Monday].
@@ -183,7 +184,8 @@ func (run tableRun) open(c *City, rows []publishedRow) (id string) {
 	if slices.Contains(offices, procedure.Place) {
 		values[procedure.Place] = procedure.OtherDistrict
 	}
-	// Only the district whose classes count has any: the place if it is a district, and otherwise the case's own.
+	// Give the class only to the district that determines it: the case's place if that is a district, and otherwise the
+	// case's own district.
 	classes := "classes: [" + run.class + "]\n"
 	if run.isBound {
 		for _, office := range offices {
@@ -207,8 +209,8 @@ func (run tableRun) open(c *City, rows []publishedRow) (id string) {
 	return opened.Case
 }
 
-// drive takes a case to its end, with each row ended at the last instant of its time. It returns the case as it was
-// before the result was handed over, followed by its requests.
+// drive takes a case to its end, and completes each step at the last moment of its time. It returns the case as it was
+// before the result was handed over, followed by its child cases.
 func (run tableRun) drive(t *testing.T, rows []publishedRow) []view.CaseDetail {
 	c := emptyCity(t)
 	id := run.open(c, rows)
@@ -234,7 +236,7 @@ func (run tableRun) drive(t *testing.T, rows []publishedRow) []view.CaseDetail {
 		case run.isBound:
 			request := c.Row("home", id).OpenStepsRequest().ID
 			moveIn(c, districtOfOffice(row.at), request, row.name, officerOfRank[row.rank])
-		case rows[i+1].at != row.at: // the desk records the office's rows with one move, after the last
+		case rows[i+1].at != row.at: // the desk records all rows of the office with one transition, after the last
 			moveIn(c, "home", id, state, "mai")
 		}
 		Must(t, c.RunOnce(t.Context()))
@@ -280,7 +282,7 @@ func TestSampleNobodyIsBlamedIfEveryStepKeepsItsTimeBudget(t *testing.T) {
 	forEachTableRun(t, sampleTables(t), checkNobodyIsBlamed)
 }
 
-// checkNobodyIsBlamed lets every row take its whole time, and expects no finding and no lateness.
+// checkNobodyIsBlamed lets every step take its whole time, and expects no finding and no lateness.
 func checkNobodyIsBlamed(t *testing.T, run tableRun, rows []publishedRow) {
 	for _, doc := range run.drive(t, rows) {
 		for _, found := range doc.Findings {
@@ -300,8 +302,8 @@ func TestSampleOnlyOfficeThatOverrunsItsStepIsChargedWithDelay(t *testing.T) {
 	forEachTableRun(t, sampleTables(t), checkOnlySlowOfficeHasShare)
 }
 
-// checkOnlySlowOfficeHasShare lets the first row at another office take five days too long, while everybody else keeps
-// their row. That office must get the only share of the lateness.
+// checkOnlySlowOfficeHasShare lets the first step at another office take five days too long, while all other steps stay
+// within their time. That office must get the only share of the lateness.
 func checkOnlySlowOfficeHasShare(t *testing.T, run tableRun, rows []publishedRow) {
 	slow := &rows[slices.IndexFunc(rows, func(row publishedRow) bool { return row.at != "" })]
 	slow.days += 5

@@ -31,7 +31,7 @@ func TestADelayNamesOnlyALimitThatIsStillMissed(t *testing.T) {
 	expect(c, "", id, because("more", "an", march(5, 9)))
 	wantDelay(c, id, 11, 9)
 
-	// A closure that is recorded late lifts the expiry of the 9th, and the timer then expires on the 11th.
+	// A closure that is recorded late retracts the expiry of the 9th, and the timer then expires on the 11th.
 	c = CityRunning(t, Replaced(ProcedureTexts["permit"], "within: 1 working day", "within: 20 working days"))
 	id = c.Open("").Case
 	wantDelay(c, id, 10, 9)
@@ -76,8 +76,9 @@ func TestABackdatedReceiptFollowsACorrectedLimit(t *testing.T) {
 	}
 }
 
-// An earlier receipt can add more lateness than excess. The difference is the procedure's, so an officer's share may
-// fall below the fifth from which overdue names it. The case stays overdue, and the officer keeps the same hours.
+// An earlier time of receipt can add more to a case's lateness than to anybody's overrun. The difference is attributed
+// to the procedure. An officer's share may then fall below a fifth of the total, which is the threshold for the finding
+// "overdue". The case stays overdue, and the officer's hours stay the same.
 func TestEarlierReceiptCanDropOfficersShareBelowFindingThreshold(t *testing.T) {
 	c := licenceCity(t)
 	opened, err := c.OpenCase(t.Context(), openLicence(3, march(2, 9)))

@@ -25,7 +25,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// inspectedPermit asks the police in each of the three ways: by a written procedure, for an opinion, and for steps.
+// inspectedPermit involves the police in each of the three possible ways: it opens a child case of a separate
+// procedure, asks for an opinion, and has steps done at their office.
 const inspectedPermit = `language: 1
 procedure: permit
 version: 1
@@ -100,7 +101,7 @@ func (c *inspection) upload(content string) string {
 	return uploaded.ID
 }
 
-// send gives a command, and delivers what it causes.
+// send sends a command, and delivers the messages that it causes between cases.
 func (c *inspection) send(district, officer, id, event string, input map[string]any) error {
 	_, err := c.AsOfficer(district, officer).Do(c.T.Context(), id, engine.Command{Event: event, Input: input})
 	if err == nil {
@@ -124,7 +125,7 @@ func (c *inspection) private(district, id string) []store.PrivateValue {
 	return private
 }
 
-// countStored returns how many of the files that some private values list are in a place.
+// countStored returns how many of the files that the private values refer to exist in the attachment store place.
 func countStored(t testing.TB, place store.Attachments, private []store.PrivateValue) (count int) {
 	for _, file := range record.FilesIn(private) {
 		if opened, err := place.Open(t.Context(), txn.AttachmentName(file)); err == nil {
@@ -135,7 +136,8 @@ func countStored(t testing.TB, place store.Attachments, private []store.PrivateV
 	return count
 }
 
-// belongings returns the values, files and holders of the case and of all its requests but one, and who may read the case.
+// belongings returns a snapshot for detecting changes. It has the values, files and assignees of the parent case and of
+// every request other than except, and says who may read the parent's form.
 func (c *inspection) belongings(except string) map[string]any {
 	all := map[string]any{}
 	add := func(name, district, id string) {
@@ -198,7 +200,8 @@ func TestNoCommandInARequestChangesItsParent(t *testing.T) {
 			}
 			want := c.belongings(name)
 
-			// In the second round, the request admits the commands that answer or undo those of the first.
+			// Try every command twice, because some are accepted only as the answer to, or the undoing of, an earlier
+			// one.
 			for _, event := range slices.Repeat(journal.BuiltinEvents(), 2) {
 				for _, officer := range []string{"son", "dung", "nam", "em", "gam"} {
 					for _, input := range c.inputsOf(event) {
@@ -207,7 +210,8 @@ func TestNoCommandInARequestChangesItsParent(t *testing.T) {
 						}
 						accepted[event] = true
 						for _, head := range []string{"dung", "son"} {
-							_ = c.send("police", head, c.requests[name], engine.Confirm, nil) // most commands need none
+							// fails if no confirmation is needed, as for most commands
+							_ = c.send("police", head, c.requests[name], engine.Confirm, nil)
 						}
 					}
 
@@ -335,7 +339,8 @@ func TestAnswerErasedBeforeDeliveryPassesAudit(t *testing.T) {
 	}
 }
 
-// checkOwnAudits checks the verdicts on one case and on its district, in a store that has the other districts too.
+// checkOwnAudits audits one case and then its whole district, and checks both verdicts. The store also has the other
+// districts.
 func checkOwnAudits(c *City, district, id string, wantOK bool) {
 	c.T.Helper()
 	for _, ref := range []string{id, ""} {
@@ -347,7 +352,8 @@ func checkOwnAudits(c *City, district, id string, wantOK bool) {
 	}
 }
 
-// checkListedAsUntraced checks that the audit of a store passes, but asks about a missing value of a case.
+// checkListedAsUntraced checks that the audit of a store passes, but lists the case as having a missing value that only
+// the sending office can explain.
 func checkListedAsUntraced(t *testing.T, alone store.Store, number string) {
 	t.Helper()
 	verdict, err := audit.Replay(t.Context(), alone, audit.Options{})

@@ -29,7 +29,7 @@ type consulted struct {
 	police  *City
 	id      string
 	receipt view.ReceiptCode
-	holder  *applicant.Client // of the receipt
+	holder  *applicant.Client // the applicant who has the receipt
 }
 
 func cityOfParts(t *testing.T, texts map[string]string) *City {
@@ -64,7 +64,7 @@ func (c *consulted) lookUp() applicant.Case {
 	return seenBy(c.T, c.holder, c.receipt.Number)
 }
 
-// firstAsk returns what the applicant must answer first.
+// firstAsk returns the first of the requests that the applicant must answer.
 func (c *consulted) firstAsk() applicant.Ask {
 	c.T.Helper()
 	asks := c.lookUp().Asks
@@ -74,7 +74,7 @@ func (c *consulted) firstAsk() applicant.Ask {
 	return asks[0]
 }
 
-// send answers an ask with new files.
+// send answers a request to the applicant with newly uploaded files.
 func (c *consulted) send(ask applicant.Ask) (applicant.Case, error) {
 	return c.sendInput(ask, scansFor(c.T, c.holder, ask))
 }
@@ -161,7 +161,8 @@ func TestChildCaseSlipsReferToApplicantsOwnCase(t *testing.T) {
 	}
 }
 
-// With the applicant's code, the asked office could read their case and upload documents in their name.
+// With the applicant's receipt code, the consulted office could read the whole case and upload documents in the
+// applicant's name.
 func TestOnlyThoseWhoMayReadTheApplicantsCaseGetItsCode(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	if got, err := c.AsOfficer("police", "dung").ReceiptCode(t.Context(), c.child(0)); !errors.Is(err, errs.ErrDenied) {
@@ -171,7 +172,7 @@ func TestOnlyThoseWhoMayReadTheApplicantsCaseGetItsCode(t *testing.T) {
 		t.Errorf("whoever may read both cases gets %+v, %v", got, err)
 	}
 
-	// Not even the code that the district's secret gives for the child opens anything.
+	// Even a code that is derived from the district's secret for the child alone gives no access.
 	ctx, call, err := core.Begin(t.Context(), core.Unwrap(c.Operator()), core.Query)
 	Must(t, err)
 	childAlone, err := call.ApplicationAt(ctx, record.CaseKey("police", c.child(0)))
@@ -368,7 +369,7 @@ func TestOnlyThoseWhoHandOutAReceiptGetItsCode(t *testing.T) {
 	id := c.Open("").Case
 	c.Act(id, "pass", "an")
 
-	// All of them may read the case. Chi's unit holds it, and Em and Huong are auditors.
+	// All of them may read the case. It is assigned to Chi's unit, and Em and Huong are auditors.
 	for who, getsCode := range map[string]bool{
 		"ward/an": true, "ward/dung": true, "ward/chi": false, "ward/em": false, "province/huong": false,
 	} {

@@ -69,7 +69,7 @@ func (a archive) program(task string) *engine.Client {
 	return a.As(view.Identity{District: "ward", Service: &service})
 }
 
-// pay sends a transfer of the bank for the case as it is now.
+// pay reports a bank transfer for the case, with the case's current ETag.
 func (a archive) pay(transfer string, amount int) error {
 	cmd := engine.Command{ID: transfer, Event: "paid", Input: map[string]any{"fee_paid": amount}}
 	cmd.IfMatch = a.CaseOf("ward", a.search).ETag
@@ -149,8 +149,8 @@ func TestTheBankCannotConfirmWhatTheCashierHasTaken(t *testing.T) {
 	a.CheckAudit()
 }
 
-// The five working days would end on Monday the 18th, but the timer stands from Tuesday the 12th to Thursday the 21st.
-// The days of both moves do not count as used, so all five are left: the 21st, 22nd, 25th, 26th and 27th.
+// The five working days would end on Monday the 18th, but the timer is paused from Tuesday the 12th to Thursday the
+// 21st. The days of both transitions do not count as used, so all five are left: the 21st, 22nd, 25th, 26th and 27th.
 func TestPaymentWaitCountsAsApplicantsTime(t *testing.T) {
 	a := chargedSearch(t)
 	Must(t, a.Advance(t.Context(), inJanuary(21, 10)))

@@ -21,14 +21,15 @@ import (
 
 const exitQuestion = "Is one exit enough?"
 
-// questioning is a ward in which Chi has put exitQuestion to the brigade.
+// questioning is a ward in which Chi has sent the question exitQuestion to the brigade.
 type questioning struct {
 	asking
 	store spreadStore
 	reads *strings.Builder // the access log
 }
 
-// newQuestioning makes the request with a name. consent is added to the file of the brigade.
+// newQuestioning returns a questioning in which the request with the given name is open. The consent parameter is YAML
+// that is appended to the brigade's file.
 func newQuestioning(t *testing.T, name, consent string) *questioning {
 	return newQuestioningOf(t, askingLicence, name, consent)
 }
@@ -82,7 +83,8 @@ func (q *questioning) objectWithFile() string {
 	return files[0].Ref
 }
 
-// mustWithhold checks that an officer of the ward is neither offered a file of the answer, nor can open it.
+// mustWithhold checks that an officer of the ward is offered no file of the answer, and that opening the file ref fails
+// with the error want.
 func (q *questioning) mustWithhold(officer, ref string, want error) {
 	q.T.Helper()
 	if files := q.shownTo("ward", officer, q.parent).Children[0].AnswerFiles; len(files) > 0 {

@@ -38,7 +38,7 @@ func TestUploadsHaveAQuota(t *testing.T) {
 	o.Input["form"] = scan.ID
 	_, err := c.OpenCase(t.Context(), o)
 	Must(t, err)
-	for range 512 { // what was handed in does not count
+	for range 512 { // submitted uploads do not count
 		upload("an", 1, nil)
 	}
 	upload("an", 1, errs.ErrQuota)

@@ -23,7 +23,8 @@ func readText(t *testing.T, file string) string {
 	return string(text)
 }
 
-// untestedBlocks returns the blocks of Go and YAML in a guide that no example has, line for line.
+// untestedBlocks returns the Go and YAML blocks of a guide that do not occur in any example file. Indentation is
+// ignored.
 func untestedBlocks(t *testing.T, guide string) (untested []string) {
 	files, err := filepath.Glob("../../examples/*/*.*")
 	Must(t, err)

@@ -24,7 +24,7 @@ func (l *led) reassign(leader string, r engine.Reassignment, moved, refused int)
 	return doc
 }
 
-// An also signs in the office, where Binh has no role. The chair moves what Binh can take.
+// An also signs in the office, where Binh has no role. The chair's reassignment moves only the case that Binh can take.
 func TestALeaderReassignsAllOfOneOfficersWork(t *testing.T) {
 	l := newLed(t)
 	l.Load(Replaced(ledWard, "{chi: [boss]}", "{chi: [boss], an: [boss]}"))
@@ -84,7 +84,7 @@ func TestNewAssigneeIsNotChargedWithEarlierDelay(t *testing.T) {
 	}
 }
 
-// The operator moves only what the leader whom it names may see.
+// The operator reassigns only the cases that the leader named as the actor may see.
 func TestAReassignmentLeavesConfidentialCasesOut(t *testing.T) {
 	p := newConfidential(t, true)
 	p.MustDo(p.id, engine.Claim, "an", time.Time{})

@@ -38,7 +38,7 @@ var (
 	needsAPlan  = []string{"needs: [form, name, size]", "needs: [form, plan, name, size]"}
 )
 
-// receivedOn returns an opening of a licence that was taken on paper earlier.
+// receivedOn returns an opening for a licence that was received on paper at an earlier time.
 func receivedOn(received string, at time.Time) engine.Opening {
 	o := openLicence(3, at)
 	o.Received, o.Input[engine.KeyReason] = received, "mất điện"
@@ -58,7 +58,8 @@ func mustVoid(c *City, id string, at time.Time) {
 	c.MustDo(id, engine.Confirm, "chi", at)
 }
 
-// wantVersion compares the version of a licence, and the day of March on which it is due and first was.
+// wantVersion checks the procedure version of a licence, and that both its current and its original due date fall on
+// the given day of March.
 func wantVersion(c *City, id string, version, dueDay int) {
 	c.T.Helper()
 	got := c.Row("ward", id)
@@ -226,7 +227,8 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 	c.CheckAudit()
 }
 
-// Otherwise the desk could state a false receipt, withdraw it, and keep its version unseen.
+// Otherwise the desk could state a false time of receipt, withdraw that statement, and keep the older procedure version
+// without anybody noticing.
 func TestOnlyHeadCanDeclineEarlierReceiptIfCaseCannotMigrate(t *testing.T) {
 	c := licenceCity(t)
 	adoptLicence(c, 2, march(9, 0), halfTheTime...)
@@ -247,8 +249,8 @@ func TestOnlyHeadCanDeclineEarlierReceiptIfCaseCannotMigrate(t *testing.T) {
 	c.CheckAudit()
 }
 
-// wantCaveat checks that a case, its options and its row in a list have the same doubt, which contains a text.
-// For "" there must be none.
+// wantCaveat checks that a case, its options and its row in a list have the same caveat, and that the caveat contains
+// want. If want is empty, there must be no caveat.
 func wantCaveat(c *City, id, want string) {
 	c.T.Helper()
 	got := c.CaseOf("ward", id).Caveat

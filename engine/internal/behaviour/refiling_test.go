@@ -74,7 +74,8 @@ func (f filer) booth() engine.Opening {
 	return o
 }
 
-// open opens a case, and checks the districts of its trail.
+// open opens a case, and checks that the earlier cases in its case chain belong to the districts in chain, which are
+// separated by spaces.
 func (k booths) open(ward string, o engine.Opening, chain string) engine.Result {
 	k.T.Helper()
 	opened, err := k.InDistrict(ward).OpenCase(k.T.Context(), o)
@@ -89,7 +90,8 @@ func (k booths) open(ward string, o engine.Opening, chain string) engine.Result 
 	return opened
 }
 
-// do sends a command an hour after the opening of its case, and delivers it.
+// do sends a command to the case of an earlier result, an hour after that result. It then delivers the messages between
+// cases.
 func (k booths) do(of engine.Result, event string, input map[string]any) engine.Result {
 	k.T.Helper()
 	cmd := engine.Command{Event: event, Actor: "mai", Input: input, At: of.At.Add(time.Hour)}
@@ -231,7 +233,7 @@ func TestFileResentByAnotherOfficeCountsAsUnchanged(t *testing.T) {
 	attach("survey", request, "confirm", "thu", "map")
 
 	entries := c.Entries("ward", id)
-	for _, e := range entries[len(entries)-2:] { // the answer, and the move that it chose
+	for _, e := range entries[len(entries)-2:] { // the answer, and the transition that it triggered
 		if !slices.Contains(e.Unchanged, "map") {
 			t.Errorf("%s marks %q", e.Kind, e.Unchanged)
 		}

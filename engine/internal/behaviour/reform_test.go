@@ -23,11 +23,12 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// province is the size of a reform: the wards before and after, and the open cases.
+// province gives the size of a reform in which wards merge: the number of wards before and after, and the number of
+// open cases.
 type province struct{ wards, into, cases int }
 
-// provinceOf is a province of the size that MOTCUA_REFORM gives, as "500 120 200000", or
-// of the usual one, times one for every 20 of MOTCUA_CRASH_ROUNDS.
+// provinceOf returns the size given in MOTCUA_REFORM, such as "500 120 200000". If that variable is not set, it returns
+// p multiplied by MOTCUA_CRASH_ROUNDS/20, but at least p.
 func provinceOf(t testing.TB, p province) province {
 	more := max(1, roundsOf(t)/20)
 	p = province{p.wards * more, p.into * more, p.cases * more}
@@ -48,8 +49,8 @@ func (p province) before(i int) string {
 		"  office: {", fmt.Sprintf("  office-%d: {", i), "[office]", fmt.Sprintf("[office-%d]", i)).Replace(Ward)
 }
 
-// after is the file of new ward j: the people of the wards that it continues in one
-// desk and one office.
+// after returns the file of new ward j. It has the officers of all the wards that merge into it, in one desk and one
+// office.
 func (p province) after(j int) string {
 	var continued, desk, boss, offices []string
 	for i := j; i < p.wards; i += p.into {
@@ -65,7 +66,7 @@ func (p province) after(j int) string {
 		"  office: {", fmt.Sprintf("  office: {succeeds: [%s], ", list(offices))).Replace(Ward)
 }
 
-// reformBegan is when the clock of all processes showed Monday.
+// reformBegan is the real time at which the engine clocks of all processes showed Monday.
 var reformBegan = func() time.Time {
 	if nanos, err := strconv.ParseInt(os.Getenv(crashStart), 10, 64); err == nil {
 		return time.Unix(0, nanos)
@@ -73,7 +74,7 @@ var reformBegan = func() time.Time {
 	return time.Now()
 }()
 
-// engineOver opens a province's database, of one of crashStores.
+// engineOver opens an engine on a database. The kind parameter is a key of crashStores.
 func engineOver(ctx context.Context, kind, db string, create bool) (*engine.Engine, store.Store, error) {
 	s, err := crashStores[kind].open(ctx, db, create)
 	if err != nil {
@@ -148,7 +149,7 @@ func (p province) loadNewWards(ctx context.Context, e *engine.Engine) (moved int
 	return moved, err
 }
 
-// reform is the process that is killed.
+// reform is the main function of the process that is killed.
 func reform(db string) error {
 	var p province
 	if _, err := fmt.Sscan(os.Getenv(crashReform), &p.wards, &p.into, &p.cases); err != nil {
@@ -165,9 +166,8 @@ func reform(db string) error {
 	return err
 }
 
-// The wards of a province merge overnight, and the machine fails at random moments.
-// Loaded again to the end, every case is there once, was moved once, and is held by
-// the unit that succeeded its own.
+// The wards of a province merge, and the process is killed at random moments. Once a load has run to its end, every
+// case must exist once, have been moved once, and be assigned to the successor of its former unit.
 func TestProvinceWideMergerSurvivesKill9(t *testing.T) {
 	testenv.NeedFull(t)
 	for kind := range crashStores {

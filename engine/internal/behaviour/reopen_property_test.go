@@ -17,8 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Parent and children end and are reopened at random, and their messages are delivered late. In the end
-// they agree about each other, every moment is charged once, and the audit decides each entry again.
+// A parent and its children end and are reopened at random, and their messages are delivered late. In the end, parent
+// and children must agree about each other's state, every moment must be charged once, and the audit must reproduce
+// each entry.
 func TestParentAndChildrenStayConsistentAfterRandomReopenings(t *testing.T) {
 	seen, runs := map[string]int{}, 0
 	rapid.Check(t, func(r *rapid.T) {

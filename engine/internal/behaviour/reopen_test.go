@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// licence has what corrections can reach: limits that a value chooses, a wait that lapses, a
-// suspension and a child.
+// licence is a procedure with everything that a correction can affect: limits that depend on a value, a wait that
+// lapses, a suspension and a child case.
 const licence = `
 language: 1
 procedure: licence
@@ -81,8 +81,8 @@ states:
   withdrawn: {title: Đã rút | Withdrawn, outcome: withdrawn}
 `
 
-// licenceWard is a ward in which Tâm is above the heads An and Chi. The office, its officers
-// besides Chi and the days of closure may change.
+// licenceWard returns the file of a ward in which Tâm is above the heads An and Chi. The parameters give the ID of
+// Chi's unit, its other officers, and the ward's closures.
 func licenceWard(office, officers string, closures []string) string {
 	succeeds := ""
 	if office != "office" {
@@ -102,7 +102,7 @@ procedures: {licence: {version: 1}}
 `, strings.Join(closures, ", "), office, succeeds, officers)
 }
 
-// licenceCity is a city with that ward and the police.
+// licenceCity returns a city with licenceWard and the police.
 func licenceCity(t testing.TB) *City {
 	c := OpenCity(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
@@ -137,7 +137,8 @@ func because(event, actor string, at time.Time, pairs ...string) engine.Command 
 	return cmd
 }
 
-// expect sends a command, which must be refused with a code or, for "", accepted.
+// expect sends a command, and checks that it is refused with the given code. An empty code means that it must be
+// accepted.
 func expect(c *City, code, id string, cmd engine.Command) {
 	c.T.Helper()
 	if _, err := c.Do(c.T.Context(), id, cmd); code == "" && err != nil || code != "" && RefusalCode(err) != code {
@@ -153,7 +154,8 @@ func newLicence(c *City) string {
 	return opened.Case
 }
 
-// wantBlame compares the findings of a case, each with the unit that answers for it.
+// wantBlame checks the findings of a case. Each is written as its indicator, followed by the part and the unit of its
+// first party.
 func wantBlame(c *City, id string, want ...string) {
 	c.T.Helper()
 	var got []string
@@ -319,8 +321,8 @@ func TestCaseReceivedOnPaperIsTimedFromStatedReceipt(t *testing.T) {
 	c.CheckAudit()
 }
 
-// A holder who overruns a step by days cannot blame a gap of a minute, but a limit that runs out
-// in the gap counts against whoever ended the case.
+// An assignee who overruns a step by days cannot blame a gap of one minute between ending and reopening. But if the
+// limit runs out during the gap, the overrun is charged to whoever ended the case.
 func TestGapBeforeReopeningExcusesOnlyDelayItCaused(t *testing.T) {
 	for unit, reopenedAt := range map[string]time.Time{"office": march(2, 10).Add(time.Minute), "desk": march(5, 9)} {
 		c := licenceCity(t)
@@ -344,8 +346,8 @@ func TestGapBeforeReopeningExcusesOnlyDelayItCaused(t *testing.T) {
 	}
 }
 
-// A request that still waits when the case ends must not be lost, or a late case could be made
-// punctual by finishing it before the head looks.
+// A correction that still awaits confirmation when the case ends must not be lost. Otherwise a late case could be made
+// punctual by finishing it before the head confirms.
 func TestPendingEarlierReceiptSurvivesCaseEnding(t *testing.T) {
 	for _, ending := range [][]string{{"sign", "give"}, {"withdraw"}} {
 		c := licenceCity(t)

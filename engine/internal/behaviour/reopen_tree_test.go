@@ -19,7 +19,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// works asks the police for two opinions, and then has them post a notice.
+// works is a procedure that asks the police for two opinions, and then has them post a notice.
 const works = `
 language: 1
 procedure: works
@@ -106,7 +106,7 @@ type caseTree struct {
 	id string
 }
 
-// newCaseTree opens such a case. edits are pairs of old and new text in the procedures.
+// newCaseTree opens a case of works. The edits are pairs of an old and a new text in the procedures.
 func newCaseTree(t testing.TB, edits ...string) caseTree {
 	c := OpenCity(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar,
@@ -125,14 +125,15 @@ func (f caseTree) parent() *casefile.Case { return f.Row("ward", f.id) }
 
 func (f caseTree) child(n int) *casefile.Case { return f.Row("police", f.parent().Children[n].ID) }
 
-// do sends a command to the parent, and delivers what follows from it.
+// do sends a command to the parent, and then delivers the messages between cases. The code parameter is the expected
+// refusal, or "" for success.
 func (f caseTree) do(code string, cmd engine.Command) {
 	f.T.Helper()
 	expect(f.City, code, f.id, cmd)
 	Must(f.T, f.RunOnce(f.T.Context()))
 }
 
-// tryInChild makes a move in a child or reopens it, and delivers nothing.
+// tryInChild makes a transition in the nth child or reopens it. It delivers no messages to the parent.
 func (f caseTree) tryInChild(n int, event string, at time.Time) error {
 	cmd := engine.Command{Event: event, Actor: "dung", At: at, Input: map[string]map[string]any{
 		"object": {"ground": "hẹp"}, engine.Reopen: {engine.KeyReason: "nhầm nút"},
@@ -147,7 +148,7 @@ func (f caseTree) inChild(n int, event string, at time.Time) {
 	Must(f.T, f.RunOnce(f.T.Context()))
 }
 
-// want compares the state of the parent, and the end of its journal.
+// want checks the state of the parent, and the kinds of the last entries in its journal.
 func (f caseTree) want(state, kinds string) {
 	f.T.Helper()
 	if got := EntryKinds(f.Entries("ward", f.id)); f.parent().State != state || !strings.HasSuffix(got, kinds) {
@@ -155,7 +156,8 @@ func (f caseTree) want(state, kinds string) {
 	}
 }
 
-// A parent that returns to a wait from before its timer started is no longer late.
+// Reopening a child takes the parent back to a wait that came before its timer started, so the parent is no longer
+// late.
 func TestTheAuditListsAReopeningThatUndoesLateness(t *testing.T) {
 	for days, want := range map[int][]string{1: nil, 4: {"correction by chi"}} {
 		f := newCaseTree(t, "within: 8 working days", "within: 2 working days, starts: [sign]")
@@ -318,7 +320,7 @@ func TestAHeadConfirmsANewPlanAfterAnOfficeHasAnswered(t *testing.T) {
 	f.CheckAudit()
 }
 
-// The head is asked only once the request before has been answered.
+// The head is asked to confirm the rollback only after an earlier request for confirmation has been answered.
 func TestRollbackWaitsForEarlierConfirmationRequest(t *testing.T) {
 	f := newCaseTree(t)
 	f.inChild(0, "agree", march(3, 9))
@@ -368,7 +370,7 @@ func TestSilenceWhileAChildWasClosedIsNoAnswer(t *testing.T) {
 	f.CheckAudit()
 }
 
-// A return restores values from before an erasure and dues from before a closure, and must undo neither.
+// A rollback returns the parent to a state from before an erasure and before a closure. It must undo neither of them.
 func TestRollbackKeepsErasuresAndCalendarChanges(t *testing.T) {
 	f := newCaseTree(t, "ground: {type: string,", "ground: {type: string, personal: true,")
 	f.inChild(0, "object", march(3, 9))

@@ -52,15 +52,15 @@ states:
   done: {title: Xong | Done, outcome: done}
 `
 
-// country is a country of wards, loaded into two engines. One is swept and queried after
-// every step, the other only at the end.
+// country is a set of wards that is loaded into two engines. The busy engine is swept and queried after every step, and
+// the idle engine only at the end.
 type country struct {
 	*rapid.T
 	busy, idle *engine.Engine
 	stores     [2]*memory.Store
 	now        time.Time
 	wards      []township
-	names      int // given so far
+	names      int // the number of names generated so far
 	cases      []engine.Result
 }
 
@@ -111,7 +111,7 @@ func (l *country) drawPeople(people []string) []string {
 	return slices.DeleteFunc(slices.Clone(people), func(string) bool { return rapid.IntRange(0, 2).Draw(l.T, "left") == 0 })
 }
 
-// load records a ward in both engines. It returns the error of a faulty file.
+// load loads a ward's file into both engines. It returns an error if the file is invalid.
 func (l *country) load(w *township) error {
 	for i, e := range []*engine.Engine{l.busy, l.idle} {
 		if err := l.stores[i].Advance(l.Context(), l.now); err != nil {
@@ -128,7 +128,7 @@ func (l *country) load(w *township) error {
 	return nil
 }
 
-// change makes one change of the register, if the new file is valid.
+// change makes one random change to a ward's configuration, unless the new file would be invalid.
 func (l *country) change() {
 	at := rapid.IntRange(0, len(l.wards)-1).Draw(l.T, "ward")
 	w := l.wards[at]
@@ -212,8 +212,8 @@ func (l *country) act() {
 	}
 }
 
-// checkAssignees checks that a unit of its ward holds every open case, and that someone there may
-// act or the case is shown as vacant.
+// checkAssignees checks that every open case is assigned to a unit of its ward. Either an officer of that unit can act,
+// or the case must be shown as vacant.
 func (l *country) checkAssignees() {
 	if err := l.busy.Advance(l.Context(), l.now); err != nil {
 		l.Fatal(err)

@@ -22,7 +22,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// sevens is a source of salts that does not depend on how often a command was prepared.
+// sevens is a constant source of salts, so that entries do not depend on how often a command was prepared.
 type sevens struct{}
 
 func (sevens) Read(p []byte) (int, error) { return copy(p, slices.Repeat([]byte{7}, len(p))), nil }
@@ -74,7 +74,7 @@ func playCases(t *testing.T, node func() *City) {
 	now := Monday
 	var ids []string
 	for step := range 600 {
-		// Most commands follow at once, while a move can still be taken back. A few leave time for the timers.
+		// Most commands follow at once, while a transition can still be taken back. A few leave time for the timers.
 		now = now.Add(time.Minute)
 		if random.IntN(25) == 0 {
 			now = now.AddDate(0, 0, 1+random.IntN(3))
@@ -107,7 +107,8 @@ func playCases(t *testing.T, node func() *City) {
 	}
 }
 
-// A warm node decides on the case that its last decision left. A restarted one folds the journal.
+// A node with warm caches decides each command on the case that its last decision left. A restarted node rebuilds the
+// case from the journal.
 func TestAWarmNodeAndARestartedOneWriteTheSameJournals(t *testing.T) {
 	testenv.NeedFull(t)
 	t.Parallel()
@@ -156,7 +157,7 @@ func claimAndRelease(c *City, id, officer string, pairs int) {
 	}
 }
 
-// checkAsOnANewNode compares a case on a node with the same case on one that has kept nothing.
+// checkAsOnANewNode checks that c shows a case exactly as a new node with empty caches does.
 func checkAsOnANewNode(c *City, id string) {
 	c.T.Helper()
 	shownBy := func(node *City) string {

@@ -151,14 +151,15 @@ func TestOnlyUnitsOfCaseCanReadPersonalValues(t *testing.T) {
 	}
 	see("binh em huong ")
 	c.MustDo(id, "pass", "an", Monday)
-	see("binh chi em huong ") // former holders may still have to explain it
+	see("binh chi em huong ") // former assignees may still have to explain the case
 	for range 501 {           // more than a page of other cases that sort first
 		open("Nguyễn Văn An")
 	}
 	see("binh chi em huong ")
 }
 
-// A move that was taken back opens nothing, not even to a client for the minutes in between.
+// The unit that received the transition may not read the values, even in a query as of the minutes before it was taken
+// back.
 func TestTakenBackTransitionGrantsNoAccessToValues(t *testing.T) {
 	c := StaffedCity(t)
 	id := c.Open("").Case

@@ -39,7 +39,7 @@ func TestANewAnswerChangesTheParentOnlyIfItsHeadConfirms(t *testing.T) {
 		"declined before the answer":  {decline, false, "sign", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			// The added move would carry the case off at any answer.
+			// The added transition would fire on any answer, and take the parent to "refused".
 			f := newCaseTree(t, "      sign: {title: Ký", "      heard: {title: Có ý kiến | Heard, after: any child, to: refused}\n      sign: {title: Ký")
 			f.inChild(0, "agree", march(3, 9))
 			f.inChild(1, "agree", march(3, 9))
@@ -184,7 +184,8 @@ func TestCaseShowsWhichOpinionRequestsStillCount(t *testing.T) {
 	f.CheckAudit()
 }
 
-// silenceHider is a store whose logs say of no ending that it was silence, so that parents record an agreement.
+// silenceHider is a store that clears IsSilence in the entries read from a log, so that a parent records an office's
+// silence as an agreement.
 type silenceHider struct{ store.Store }
 
 func (s silenceHider) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {

@@ -20,7 +20,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// ruleOnTuesday returns a ruling on the day after Monday. more are further names and values in turn.
+// ruleOnTuesday returns a ruling about the day after Monday. The more parameter adds pairs of an input name and its
+// value.
 func ruleOnTuesday(more ...string) engine.Command {
 	values := map[string]any{
 		"from":           Monday.AddDate(0, 0, 1).Format(time.RFC3339),
@@ -100,7 +101,7 @@ func TestTheHeadOfAnotherTopUnitMayNotRule(t *testing.T) {
 	}
 }
 
-// overtakenStore lets another writer in just before its first commit.
+// overtakenStore calls overtake just before its first commit, to simulate a concurrent writer.
 type overtakenStore struct {
 	store.Store
 	overtake func()

@@ -156,8 +156,7 @@ func (w *corruptCaseStore) Due(ctx context.Context, district string, after store
 func TestFailureInOneDistrictDoesNotBlockOthers(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
-	// Nobody can hold a case at the desk any more: it is bound to an office
-	// whose officers left, and the role of the boss to nobody at all.
+	// The only officer with the role "boss" loses it, so nobody in the ward can sign.
 	empty := strings.Replace(Ward, "officers: {chi: [boss]}", "officers: {chi: []}", 1)
 	c.Load(empty)
 	if err := c.Advance(t.Context(), Monday.AddDate(0, 0, 7)); err != nil {

@@ -43,7 +43,7 @@ func TestAuditSampleIsReproducibleAndCannotBeManipulated(t *testing.T) {
 		t.Fatalf("drawn %v from %d, want %v", got, checkpointed.Among, want[:5])
 	}
 
-	for i := range 60 { // the ward has learnt the seed, and adds cases and moves the others
+	for i := range 60 { // the ward has learnt the seed, and opens and changes cases to alter the sample
 		c.Open(fmt.Sprint("later", i))
 		if i < len(ids) {
 			c.MustDo(ids[i], engine.Claim, "an", time.Time{})

@@ -38,23 +38,23 @@ type modelCall struct {
 	expect                   int64
 }
 
-// modelResult is the result of a call: the sequence of the entry that it made or of the
-// case that it read, and who held the case then.
+// modelResult is the result of a call. It has the sequence number of the entry that the call wrote or last read, and
+// the officer who was then the assignee.
 type modelResult struct {
 	kind    string
 	seq     int64
 	officer string
 }
 
-// modelCase is a case in the model: its sequence, who has claimed it, and which commands
-// were accepted.
+// modelCase is the state of a case in the model: its last sequence number, the officer who has claimed it, and the
+// accepted commands.
 type modelCase struct {
 	seq     int64
 	officer string
 	last    *acceptance
 }
 
-// acceptance is an accepted command with its entry, and those before it.
+// acceptance is a node in a linked list of accepted commands, each with its result.
 type acceptance struct {
 	command string
 	entry   modelResult
@@ -95,8 +95,8 @@ func (s modelCase) apply(w modelCall) (modelResult, modelCase) {
 	return got, modelCase{got.seq, officer, &acceptance{w.command, got, s.last}}
 }
 
-// desks is the sequential model of an engine, for each case separately. A call without
-// an answer takes effect at its position in the order, which is the end if it never did.
+// desks is the sequential model against which linearizability is checked, for each case separately. A call that got no
+// answer matches any result. If that call never took effect, the checker can place it last.
 var desks = porcupine.Model{
 	Partition: func(history []porcupine.Operation) [][]porcupine.Operation {
 		var parts [][]porcupine.Operation
@@ -190,8 +190,8 @@ func TestLinearizabilityCheckRejectsFaultyStore(t *testing.T) {
 	}
 }
 
-// A call without an answer may take effect later, or never, but not twice and
-// not in between; one with an answer took effect before it got it.
+// A call that got no answer may take effect later or never, but it cannot take effect twice or be undone. A call that
+// got an answer took effect before that answer.
 func TestLinearizabilityModelAcceptsOnlyValidHistories(t *testing.T) {
 	opened := call(1, 2, modelCall{event: wantOpen, command: "c"}, modelResult{kind: gotEntry, seq: 1})
 	claim := modelCall{event: engine.Claim, command: "k", actor: "an"}

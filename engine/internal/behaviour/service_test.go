@@ -22,10 +22,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// portal may act for everybody whom an administrator can grant.
+// portal is a service that may act for both officers and applicants.
 var portal = view.Service{Name: "portal", Procedures: []string{"permit"}, ForOfficers: true, ForApplicants: true}
 
-// through returns the client of a service of the ward that acts for an officer, or for nobody.
+// through returns the client of a service of the ward that acts for an officer. If officer is empty, the service acts
+// for nobody.
 func through(c *City, s view.Service, officer string) *engine.Client {
 	return c.As(view.Identity{District: "ward", Service: &s, Officer: officer}).InLanguage(i18n.EN)
 }
@@ -80,7 +81,8 @@ func apply(t *testing.T, client *engine.Client, id string) (engine.Result, error
 	return client.OpenCase(t.Context(), o)
 }
 
-// isAboutPosition reports whether a line tells the length of a log or register, as any seal does.
+// isAboutPosition reports whether a line shows the length of a district's log or configuration log. That is no secret,
+// because every checkpoint shows it too.
 func isAboutPosition(line string) bool {
 	return strings.Contains(line, ".Position") || strings.Contains(line, ".UpTo") || strings.Contains(line, "up to record") || strings.HasPrefix(line, "As of")
 }
@@ -119,7 +121,8 @@ func TestServiceCannotDetectCasesOutsideItsScope(t *testing.T) {
 	}
 }
 
-// The officers write markers all over an applicant's own case. No answer shows one, or names them.
+// The officers put markers (see client_test.go) throughout an applicant's own case. No response to the applicant may
+// show a marker or name an officer.
 func TestApplicantSeesNoInternalDataOrOfficerNames(t *testing.T) {
 	t.Parallel()
 	p := newProbed(t, binhOfTheWard, false)
@@ -369,7 +372,8 @@ func TestServiceCannotActOrSignBeyondItsGrant(t *testing.T) {
 	}
 }
 
-// The officers of a ward that continues the service's district were never entrusted to it.
+// After a merger, the service may not act for the officers or applicants of the merged ward, which never granted it
+// access.
 func TestServiceGainsNoAccessThroughDistrictMerger(t *testing.T) {
 	c := StaffedCity(t)
 	Must(t, through(c, portal, "binh").Can(t.Context(), auth.OpCaseList, ""))

@@ -41,7 +41,7 @@ func wantSimilar(t testing.TB, client *engine.Client, o engine.Opening, want ...
 	}
 }
 
-// warningOf returns the warning with which a client is told of a result.
+// warningOf returns the warning that Describe gives a client for a result, or "".
 func warningOf(t testing.TB, client *engine.Client, result engine.Result) string {
 	t.Helper()
 	answer, err := client.Describe(t.Context(), result)
@@ -328,7 +328,7 @@ func checkRefilingLine(c *City, isListed bool, earlier, later string) {
 	}
 }
 
-// checkSilentOn fails if the JSON of what somebody was shown has the number or the id of a case.
+// checkSilentOn fails the test if the JSON of shown contains the number or the ID of the case hidden.
 func checkSilentOn(t *testing.T, hidden engine.Result, what string, shown any) {
 	t.Helper()
 	text, err := json.Marshal(shown)

@@ -25,7 +25,8 @@ import (
 // crashReceipts names the file to which the subscribers of all processes append what they accept.
 const crashReceipts = "MOTCUA_CRASH_RECEIPTS"
 
-// subscribeCrashing opens an engine with a subscriber and a worker, which call mischief first. Its claims last for lease.
+// subscribeCrashing opens an engine with a subscriber and a worker. Both call mischief first, which may fail, panic or
+// hang. The lease parameter sets Config.Lease.
 func subscribeCrashing(ctx context.Context, kind, db, receipts string, lease time.Duration, mischief func(id string, seq int64) error) (*engine.Engine, error) {
 	s, err := crashStores[kind].open(ctx, db, false)
 	if err != nil {
@@ -72,11 +73,11 @@ func writeReceipt(out *os.File, e view.Event) error {
 	return err
 }
 
-// isPoison selects the entries that fail until the last process has been killed.
+// isPoison reports whether the handlers must fail on an entry until the last process has been killed.
 func isPoison(id string, seq int64) bool { return seq == 2 && id[len(id)-1] < '2' }
 
-// subscriberNode is a process that is killed. Its handlers fail, panic and hang. It prints a line when it has
-// opened a case.
+// subscriberNode is the main function of a process that is killed. Its handlers fail, panic and hang. It prints a line
+// when it has opened a case.
 func subscriberNode(db string) error {
 	ctx := context.Background()
 	e, err := subscribeCrashing(ctx, os.Getenv(crashStore), db, os.Getenv(crashReceipts), 200*time.Millisecond, func(id string, seq int64) error {
@@ -168,7 +169,8 @@ func TestSubscribersSurviveKill9(t *testing.T) {
 	}
 }
 
-// checkReceipts compares lines of case, sequence number and id with the lengths of the journals.
+// checkReceipts checks that every entry was delivered, in order within its case, and always under the same unique event
+// ID. Each line has a case, a sequence number and an event ID. The lengths map has the length of each case's journal.
 func checkReceipts(lines string, lengths map[string]int64) error {
 	reached, ids, entries := map[string]int64{}, map[string]string{}, map[string]string{}
 	for line := range strings.Lines(lines) {

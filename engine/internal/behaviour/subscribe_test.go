@@ -162,8 +162,8 @@ func TestAHandlerCanPauseItsSubscriptionOrRejectAnEvent(t *testing.T) {
 	b.Want(t, id, "opened")
 }
 
-// A backup keeps the subscription's place and its parked cases. An entry that takes the place of a lost
-// one has another id, so that a receiver does not drop it as a repeat.
+// A backup keeps the subscription's cursor and its parked cases (those whose delivery failed). An entry that takes the
+// place of a lost one has another event ID, so that a receiver does not drop it as a duplicate.
 func TestASubscriptionGoesOnInARestoredDatabase(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	var stuck string
@@ -278,7 +278,8 @@ func TestAHungHandlerHoldsUpOnlyItsCase(t *testing.T) {
 	})
 }
 
-// The work of a handler's goroutine goes on elsewhere, and only there, whatever becomes of that goroutine.
+// When a handler times out or ends its goroutine, delivery continues in another goroutine. Nothing that the abandoned
+// goroutine does later may affect it.
 func TestAbandonedHandlersLateResultIsIgnored(t *testing.T) {
 	for name, misbehave := range map[string]func(){
 		"returns late":       func() { time.Sleep(engine.DefaultHandlerTimeout + 3*time.Second) },
@@ -379,8 +380,8 @@ func (s shortLog) Districts(ctx context.Context, names ...string) ([]store.Distr
 	return all, err
 }
 
-// One engine passes entries under a parked case, and cannot save its cursor. Another, which has not heard
-// of those entries, ends the parking.
+// The first engine skips the entries of a parked case (one whose delivery failed), and cannot save its cursor. The
+// second engine has not seen those entries yet when it retries and unparks the case.
 func TestNoEventIsLostBetweenTwoEngines(t *testing.T) {
 	ctx, s := t.Context(), &unsavedCursors{Store: VirtualCity(t).Store}
 	isDown := true
@@ -424,7 +425,8 @@ func (s *lateItems) PutItems(ctx context.Context, district string, items []store
 	return store.ErrUnavailable
 }
 
-// One engine ends a parking, but its write arrives only after another has passed a new entry of the case.
+// The first engine unparks a case. Its write arrives only after the second engine has skipped a new entry of that case,
+// because the case was still parked.
 func TestNoEventIsLostToALateWrite(t *testing.T) {
 	ctx, s := t.Context(), &lateItems{Store: VirtualCity(t).Store}
 	isDown := true
@@ -471,7 +473,8 @@ func (s *cursorCounter) SetCursor(ctx context.Context, district, reader string, 
 	return s.Store.SetCursor(ctx, district, reader, from, to)
 }
 
-// requestCounter counts the reads of requests to retry. A search for the parked cases that are due begins with one.
+// requestCounter counts how often the requests to retry are read. Each search for parked cases that are due begins with
+// such a read.
 type requestCounter struct {
 	store.Store
 	calls atomic.Int64

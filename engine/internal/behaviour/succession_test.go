@@ -291,7 +291,7 @@ func TestRefilingChainLinksFromIssueOfRefusalNotCollection(t *testing.T) {
 	refiling.Follows = first.Case
 	second := k.do(k.open("east", refiling, "east"), "refuse", anyReason)
 
-	// The first refusal is collected last, which must not change the trail.
+	// The first refusal is collected last, which must not change the case chain.
 	handOver := engine.Command{Event: "give", Actor: "mai", At: Monday.Add(5 * time.Hour)}
 	Must(t, ErrOf(k.InDistrict("east").Do(t.Context(), first.Case, handOver)))
 	refiling.Follows = second.Case

@@ -36,7 +36,7 @@ func seenBy(t testing.TB, client *applicant.Client, number string) applicant.Cas
 	return seen
 }
 
-// scansFor uploads a file for each document of an ask, and returns the input that hands them in.
+// scansFor uploads a file for each document that ask requests, and returns the input that submits them.
 func scansFor(t testing.TB, client *applicant.Client, ask applicant.Ask) map[string]any {
 	t.Helper()
 	input := map[string]any{}
@@ -120,7 +120,7 @@ func TestEachApplicantHasAnUploadQuotaOfTheirOwn(t *testing.T) {
 	}
 }
 
-// The procedure decides what an upload does. It never makes a move that is not the applicant's.
+// The procedure decides what an upload does. An upload never makes a transition that the applicant may not make.
 func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
 	const desks = `supplied: {title: Đã bổ sung | Supplied, by: desk, needs: ["form?", "plan?"], to: check}`
 	for transitions, isChecked := range map[string]bool{desks: false, desks + "\n      send: {title: Gửi | Send, by: applicant, needs: [\"plan?\"]}": true} {

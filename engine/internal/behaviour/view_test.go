@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// waits is a procedure with a stated wait, a suspension and two desks.
+// waits is a procedure whose wait for the applicant and whose suspension have limits that are given only in words.
 const waits = `
 language: 1
 procedure: waits

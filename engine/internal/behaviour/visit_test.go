@@ -56,7 +56,7 @@ func TestSchedulerVisitsIdleDistrictAtMostOncePerNight(t *testing.T) {
 			}
 			runOnceAt(c, march(2, 17))
 
-			// A round without a visit reads the clock and the heads. The items are the planned district files.
+			// A round that visits no district calls only Now, Districts, and Items for the scheduled district files.
 			isOfAVisit := func(call string) bool { return !slices.Contains([]string{"Now", "Districts", "Items"}, call) }
 			var visits []time.Time
 			var calls []string
@@ -131,9 +131,9 @@ func TestStoredFindingsAreFreshAtEveryQuarterOfAnHour(t *testing.T) {
 					c.Act(busy, "pass", "an")
 				case quarter == 8*24*4:
 					c.Load(Replaced(Ward, "units:", PowerCut))
-					continue // a record counts only after its instant
+					continue // a configuration record takes effect only after its timestamp
 				case !testenv.Full && quarter%4 != 0:
-					continue // the everyday run looks once an hour while the cases only wait
+					continue // without the build tag "full", check only once an hour while the cases wait
 				}
 
 				Must(t, workerOf(c, other, quarter).RunOnce(t.Context()))
@@ -200,7 +200,8 @@ func withOpinionsFromMarch4(s store.Store) engine.Config {
 	}
 }
 
-// Nothing but a date or a record can let the child open, and the record may be one that another node has handled.
+// A deferred child can open only when a date arrives or a configuration record is added. Another node may have added
+// that record.
 func TestADeferredChildIsTriedOnlyAfterAMidnightOrANewRecord(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	config := withOpinionsFromMarch4(s)
@@ -230,7 +231,8 @@ func TestADeferredChildIsTriedOnlyAfterAMidnightOrANewRecord(t *testing.T) {
 	}
 }
 
-// Only the node that deferred the child has learnt the date, and no record of the register marks it.
+// Only the node that deferred the child knows the date on which it can open. No record in the configuration log marks
+// that date.
 func TestAChildThatWaitsForADateIsOpenedAfterARestart(t *testing.T) {
 	config := withOpinionsFromMarch4(memory.New(memory.Config{Virtual: true}))
 	c := OpenCity(t, config)

@@ -17,7 +17,8 @@ type oneCalendar struct{ only *calendar.Calendar }
 func (c oneCalendar) CalendarAt(time.Time) *calendar.Calendar { return c.only }
 func (c oneCalendar) Calendar(string) *calendar.Calendar      { return c.only }
 
-// whatIfUnder counts all cases of the ward under the time limits of a procedure file, as the audit does.
+// whatIfUnder recalculates the timers of all cases of the ward under the time limits of another procedure file, as the
+// audit does.
 func whatIfUnder(c *City, file string) (all []decider.WhatIfRun) {
 	c.T.Helper()
 	machine, _, diags := source.Procedure("other.yaml", []byte(file), ProcedureFile)
@@ -36,7 +37,8 @@ func whatIfUnder(c *City, file string) (all []decider.WhatIfRun) {
 	return all
 }
 
-// countLateRuns counts, by timer and state, the runs that were late and those that would have been.
+// countLateRuns counts the timer runs that were late, and those that would have been late under the other limits. The
+// keys are the timer and the state.
 func countLateRuns(runs []decider.WhatIfRun) (were, wouldBe map[string]int) {
 	were = map[string]int{}
 	wouldBe = map[string]int{}
@@ -52,7 +54,8 @@ func countLateRuns(runs []decider.WhatIfRun) (were, wouldBe map[string]int) {
 	return were, wouldBe
 }
 
-// What would have been late is what is late in a city that runs the other version, if people do the same there.
+// The timers that WhatIf reports as late must be those that are late in a city which really runs the other version,
+// given the same commands.
 func TestAWhatIfAgreesWithRunningTheOtherVersion(t *testing.T) {
 	first := ProcedureTexts["permit"]
 	second := Replaced(first,

@@ -163,7 +163,8 @@ func TestAdvanceOverAYearOfFailuresIsBounded(t *testing.T) {
 		calls++
 		return errors.New("down")
 	})
-	// The case ends, because the daily renewals of an open one are stops too, and a retry that is due runs at any stop.
+	// End the case first. Otherwise Advance would also stop for the daily renewal of its summary, and a retry that is
+	// due runs at every stop.
 	c.MustDo(c.Open("").Case, "withdraw", "an", Monday.Add(time.Minute))
 	Must(t, c.Advance(t.Context(), end))
 	if now, err := c.Now(t.Context()); err != nil || now.Before(end) || calls < 100 || calls > 120 {
@@ -212,7 +213,7 @@ func TestWorkerResultIsDiscardedIfCaseChangedMeanwhile(t *testing.T) {
 	}))
 	c.MustDo(noted, "verify", "an", Monday)
 	c.MustDo(withdrawn, "verify", "an", Monday)
-	c.Load(MergedWard) // their log is now that of a ward which another continues
+	c.Load(MergedWard) // the cases are now in the log of a ward that has been merged into another
 	Must(t, c.RunOnce(ctx))
 	a, b := c.Row("ward", noted), c.Row("ward", withdrawn)
 	if a.State != "sign" || b.State != "withdrawn" ||

@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/cache"
 )
 
-// keysIn returns those of the keys from a to z that a cache has.
+// keysIn returns the keys from 'a' to 'z' that are in the cache.
 func keysIn(c *cache.Recent[rune, int]) (keys string) {
 	for key := 'a'; key <= 'z'; key++ {
 		if _, ok := c.Get(key); ok {
@@ -42,7 +42,7 @@ func TestRecentKeepsTwoGenerations(t *testing.T) {
 
 func TestRecentNeverReturnsAReplacedValue(t *testing.T) {
 	c := cache.NewRecent[rune, int](2)
-	for value, key := range "aabaca" { // a is put while it is young, and while it is old
+	for value, key := range "aabaca" { // 'a' is replaced once while it is recent, and once while it is old
 		c.Put(key, value, 1)
 		if got, ok := c.Get(key); !ok || got != value {
 			t.Errorf("%c is %d, want %d", key, got, value)

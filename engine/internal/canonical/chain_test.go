@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/canonical"
 )
 
-// frame writes a link of a chain of texts, as package casefile does of entries.
+// frame encodes one link of a hash chain of texts, in the way that package journal encodes entries.
 func frame(seq int64, prev [32]byte, text string) []byte {
 	w := canonical.NewWriter(nil)
 	w.Hash(1, prev)
@@ -52,8 +52,7 @@ func TestIntactHashChainIsAccepted(t *testing.T) {
 	}
 }
 
-// Every bit flipped in any link, and every link dropped, doubled or swapped, is
-// found, at the link where it is.
+// The test flips every bit of every link, and drops, duplicates and swaps links.
 func TestEveryHashChainAlterationIsReportedAtItsLink(t *testing.T) {
 	const n = 5
 	expect := func(what string, links []canonical.Link, seq int64) {

@@ -21,7 +21,7 @@ import (
 
 func init() { testenv.FixProperties(20) }
 
-// Groups inside a list, empty ones too, and an optional group: a frame by hand.
+// The expected frame is written by hand. It has groups inside a list, including empty ones, and an optional group.
 func TestGroupsEncodeToExpectedBytesAndReadBack(t *testing.T) {
 	w := canonical.NewWriter(nil)
 	w.Bool(5, false)
@@ -68,7 +68,7 @@ func TestCommitMatchesKnownVector(t *testing.T) {
 	}
 }
 
-// content is a frame of every kind of field.
+// content has a field of every kind that a frame can encode.
 type content struct {
 	Text  string
 	Int   int64
@@ -194,7 +194,7 @@ func FuzzReader(f *testing.F) {
 	})
 }
 
-// Reading costs the one copy that all texts of a frame share.
+// Decoding copies the frame once, and all decoded strings share that copy.
 func TestReadingAllocatesOnce(t *testing.T) {
 	w := canonical.NewWriter(nil)
 	w.Text(1, "moved")
@@ -218,7 +218,6 @@ func TestReadingAllocatesOnce(t *testing.T) {
 	}
 }
 
-// What was read does not change when the buffer is used again.
 func TestDecodedStringsDoNotAliasInputBuffer(t *testing.T) {
 	b := write(content{Text: "Ký", Items: []string{"a", "b"}, Note: "ghi chú"})
 	want, _ := read(slices.Clone(b))

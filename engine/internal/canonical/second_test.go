@@ -13,8 +13,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// second reads a content by the grammar in the package comment alone. It shares
-// no code with the package: numbers are big integers, texts are split by hand.
+// second is an independent decoder that follows only the grammar in the package comment. It shares no code with the
+// package: numbers are big integers, and texts are split by hand.
 func second(t interface{ Fatalf(string, ...any) }, frame []byte) (c content) {
 	if frame[0] != 1 {
 		t.Fatalf("version %d", frame[0])
@@ -68,7 +68,7 @@ func fields(t interface{ Fatalf(string, ...any) }, b []byte) (list []field) {
 	return list
 }
 
-// digits is how many bytes the number at the start of b has.
+// digits returns the length in bytes of the number at the start of b.
 func digits(b []byte) int {
 	n := 1
 	for b[n-1] >= 128 {

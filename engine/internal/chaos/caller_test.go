@@ -22,8 +22,8 @@ import (
 // the callers of all nodes collide.
 const hotCases = 25
 
-// pool are the open cases that callers know of. Callers read the store, because a query of a
-// client would first project all that is due, and leave them little time to send commands.
+// pool holds the open cases that callers choose from, by district. It is filled directly from the store. A client's
+// query would first compute all work that is due, and leave the callers little time to send commands.
 type pool struct {
 	mu   sync.Mutex
 	open map[string][]string
@@ -83,7 +83,7 @@ func (n *node) next(ctx context.Context, r *rand.Rand) *request {
 	return &o
 }
 
-// transition fills in an event that the case offers.
+// transition sets the event of o to one that the case offers.
 func (n *node) transition(ctx context.Context, r *rand.Rand, district, id string, o *request) bool {
 	loaded, err := n.store.Load(ctx, []store.Key{record.CaseKey(district, id)})
 	if err != nil {

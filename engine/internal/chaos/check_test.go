@@ -180,7 +180,8 @@ func (b *logCheck) checkEntry(district, id string, e *journal.Entry, written tim
 		}
 		c.ended[e.Child.ID] = string(e.Child.Outcome)
 	}
-	if e.Kind == journal.TakenBack { // it strikes the entries after the move; those that still hold are written again
+	// entries after the taken-back transition are cancelled; those still valid are written again
+	if e.Kind == journal.TakenBack {
 		maps.DeleteFunc(c.fired, func(_ string, seq int64) bool { return seq > e.TakesBack })
 	}
 	if e.Kind.ChangesState() {
@@ -191,9 +192,10 @@ func (b *logCheck) checkEntry(district, id string, e *journal.Entry, written tim
 	}
 }
 
-// countEngineEntry counts an entry without a command, and returns how late it was written: the
-// time since it was due and the entry before it was visible to other nodes. A node that
-// is paused while it opens a case commits it only when it resumes.
+// countEngineEntry counts an entry that the engine wrote for a timer, and checks that the timer fired only once and not
+// early. It returns how late the entry was written. The delay counts from the entry's time, or from the commit of the
+// previous entry if that was later. For example, a node that is paused while it opens a case commits the opening only
+// when it resumes.
 func (b *logCheck) countEngineEntry(id string, c *caseLog, e *journal.Entry, written time.Time) time.Duration {
 	if e.Command != "" || e.Deadline.Timer == "" {
 		return 0

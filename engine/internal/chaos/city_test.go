@@ -107,7 +107,7 @@ states:
 var machines = sync.OnceValue(func() map[string]*procedure.Machine {
 	all := map[string]*procedure.Machine{}
 	for name, text := range files {
-		all[name], _, _ = source.Procedure(name+".yaml", []byte(text), readProcedure) // createCity reports the faults
+		all[name], _, _ = source.Procedure(name+".yaml", []byte(text), readProcedure) // createCity reports any errors
 	}
 	return all
 })
@@ -123,10 +123,9 @@ func readProcedure(name string) ([]byte, error) {
 // children.
 var childDistrictOf = map[string]string{"north": "police", "south": "police", "island": "guard"}
 
-// parentDistricts are the keys of asks, sorted.
+// parentDistricts are the keys of childDistrictOf, sorted.
 var parentDistricts = []string{"island", "north", "south"}
 
-// districts are all districts.
 var districts = []string{"guard", "island", "north", "police", "south"}
 
 // officers act in every district.
@@ -157,7 +156,7 @@ procedures: {opinion: {version: 1}}
 `, name)
 }
 
-// quickIndicators is an indicator framework with thresholds below a minute.
+// quickIndicators is an indicator set with thresholds below a minute.
 const quickIndicators = `
 language: 1
 framework: hurried
@@ -168,8 +167,8 @@ indicators:
   overdue: {title: Trễ | Late, detector: overdue, says: "{holder} | {holder}", severity: note}
 `
 
-// alwaysOpen is a calendar that never closes. Warnings fall into office hours, so under any
-// other a storm would meet them only by day.
+// alwaysOpen is a calendar that never closes. Warnings fire only in office hours, so with any other calendar a storm
+// would test them only by day.
 const alwaysOpen = `
 language: 1
 calendar: always
@@ -182,7 +181,8 @@ sessions: [{days: mon-sun, hours: ["00:00-24:00"]}]
 source: [Mẫu]
 `
 
-// engineOn opens the engine that every node, and the harness itself, uses.
+// engineOn returns c with the calendar, indicators, procedures and built-in commands that every node and the harness
+// use.
 func engineOn(c engine.Config) engine.Config {
 	c.Calendars = func(string) (*calendar.Calendar, error) { return source.Calendar("always.yaml", []byte(alwaysOpen)) }
 	c.Indicators = func() (*finding.IndicatorSet, error) {

@@ -60,7 +60,8 @@ func (b *logCheck) checkChildren(l *ledger) {
 	}
 }
 
-// checkFences checks that nothing was written under a fence after a later one was granted.
+// checkFences checks that nothing was written under a fence (the fencing token of a lease) after a later fence was
+// granted.
 func (l *ledger) checkFences() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -92,7 +92,8 @@ func (s *storm) inject(ctx context.Context, card string, p *process) error {
 	return nil
 }
 
-// after runs a function later, unless the storm has closed by then.
+// after calls do in a new goroutine after the delay d. The call is counted in s.later, so that the storm can wait for
+// it.
 func (s *storm) after(d time.Duration, do func()) {
 	s.later.Go(func() {
 		time.Sleep(d)

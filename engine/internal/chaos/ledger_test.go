@@ -12,7 +12,7 @@ import (
 type ledger struct {
 	mu     sync.Mutex
 	tries  map[uuid.UUID]*try
-	said   map[string]int // lines, by What
+	said   map[string]int // the number of lines, by line.What
 	fences map[string][]fenced
 	grants []grant
 	faults []string
@@ -34,7 +34,7 @@ type try struct {
 	at     int64
 }
 
-// fenced is a change made under a lease.
+// fenced is the log position of a change that was made under a lease, with the lease's fence.
 type fenced struct{ position, fence int64 }
 
 // grant is a lease that the storm itself took: its fence, and the length of the

@@ -43,12 +43,12 @@ type line struct {
 	ID       string `json:",omitempty"` // of the command
 	District string `json:",omitempty"`
 	Case     string `json:",omitempty"`
-	Seq      int64  `json:",omitempty"` // of the entry; of a refusal: how often it was sent before
-	At       int64  `json:",omitempty"` // microseconds: of a try when it came, else of the entry
+	Seq      int64  `json:",omitempty"` // the entry's number, or for a refusal the number of earlier attempts
+	At       int64  `json:",omitempty"` // in microseconds: when a try was first sent, or else the entry's time
 	Fence    int64  `json:",omitempty"`
 	Position int64  `json:",omitempty"`
 	Text     string `json:",omitempty"`
-	// Put is the whole command of a try, for another node to send it again.
+	// Put is the whole command of a reportTry line, so that another node can send it again.
 	Put *request `json:",omitempty"`
 }
 
@@ -74,6 +74,6 @@ func report(l line) {
 	stdoutMu.Lock()
 	defer stdoutMu.Unlock()
 	if _, err := os.Stdout.Write(append(b, '\n')); err != nil {
-		os.Exit(1) // nobody listens any more
+		os.Exit(1) // the storm has stopped reading
 	}
 }

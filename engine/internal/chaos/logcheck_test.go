@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// Each broken guarantee gets its own complaint. The checks must notice even faults that no
-// store in this repository has any more.
+// Each broken guarantee must be reported with its own message. The checks must also detect bugs that no store in this
+// repository has any more.
 func TestTheLogCheckNoticesABrokenGuarantee(t *testing.T) {
 	const command, other = "01900000-0000-7000-8000-000000000001", "01900000-0000-7000-8000-000000000002"
 	noon := time.Date(2026, 3, 2, 5, 0, 0, 0, time.UTC)
@@ -71,7 +71,8 @@ func TestTheLogCheckNoticesABrokenGuarantee(t *testing.T) {
 			entry(b, "c", journal.Entry{Seq: 1})
 			entry(b, "c", journal.Entry{Seq: 3})
 		},
-		"entries 1 and 4 both say": func(_ *ledger, b *logCheck) { // it came before the move that is taken back
+		// the warning came before the transition that is taken back
+		"entries 1 and 4 both say": func(_ *ledger, b *logCheck) {
 			entry(b, "c", journal.Entry{Seq: 1, Kind: journal.Warned, Deadline: timer})
 			entry(b, "c", journal.Entry{Seq: 2, Kind: journal.Stayed})
 			entry(b, "c", journal.Entry{Seq: 3, Kind: journal.TakenBack, TakesBack: 2})

@@ -21,7 +21,7 @@ import (
 	"testing"
 )
 
-// The environment by which a storm talks to the nodes it starts.
+// These environment variables pass settings from a storm to the nodes that it starts.
 const (
 	nodeURL   = "MOTCUA_NODES_URL"
 	nodeSeed  = "MOTCUA_NODES_RANDOM"

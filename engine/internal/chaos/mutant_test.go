@@ -14,7 +14,7 @@ const (
 	lockStep = "into home from district d where d.district_id = a_district for no key update;"
 	lookStep = "into home from district d where d.district_id = a_district;"
 	keyStep  = "when found then 2"
-	// A key that is looked up only when the sequence does not match.
+	// keyAfter is a faulty commit step that looks up the command's key only if the sequence number does not match.
 	keyAfter = "when found and v_expect <> coalesce((select c.seq from cases c where c.district_id = a_district and c.case_id = v_case), 0) then 2"
 )
 
@@ -53,8 +53,8 @@ var mutants = []struct {
 	},
 }
 
-// Nodes that use their own fast clocks fire timers early. Here the missing guard is the
-// engine's.
+// Nodes that use their own fast clocks fire timers early. Unlike the other mutants, this one removes a safeguard of the
+// engine and not of the store.
 func TestNodesNoticeTimersFiredEarlyByFastLocalClock(t *testing.T) {
 	s := short(t, pgtest.OwnCluster(t), 1)
 	s.lasts, s.blind, s.deck = 6*time.Second, true, []string{"fast clock"}
@@ -65,7 +65,8 @@ func TestNodesNoticeTimersFiredEarlyByFastLocalClock(t *testing.T) {
 	noticed(t, broken, "by the server's clock")
 }
 
-// mutate removes a guard from the commit function of a database, and closes the shortcut past it.
+// mutate replaces the text guard in the database's commit function with the text instead. It also disables the fast
+// path for batches, which would bypass that function.
 func mutate(address, guard, instead string) error {
 	db, err := sql.Open("postgres", address)
 	if err != nil {
@@ -88,8 +89,7 @@ func mutate(address, guard, instead string) error {
 	return pgtest.Exec(address, strings.Replace(text, "with locked as (", "raise sqlstate 'MC002'; with locked as (", 1))
 }
 
-// The same short storm notices a store with one guard removed, and names the right
-// fault.
+// A short storm must detect each store in mutants, and report the expected broken guarantee.
 func TestNodesNoticeAMissingGuard(t *testing.T) {
 	c := pgtest.OwnCluster(t)
 	for i, m := range mutants {

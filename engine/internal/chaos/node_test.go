@@ -31,12 +31,12 @@ type node struct {
 	ready  chan struct{} // closed once there is an engine
 	seed   uint64
 	doze   atomic.Bool
-	// By how much the clocks are wrong.
+	// clock and machine are the errors of the engine's clock and of the store adapter's clock.
 	clock, machine atomic.Int64
 	pool           pool
 }
 
-// serve works until its input ends.
+// serve runs the node until its standard input ends.
 func serve() error {
 	seed, err := strconv.ParseUint(os.Getenv(nodeSeed), 10, 64)
 	if err != nil {

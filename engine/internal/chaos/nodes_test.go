@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
-// How long to go on, and which seed to repeat.
+// These environment variables set how long the test runs, and which seed it repeats.
 const (
 	nodesTime = "MOTCUA_NODES_TIME" // a Go duration
 	nodesSeed = "MOTCUA_NODES_SEED" // a number
@@ -31,7 +31,7 @@ func short(t *testing.T, c *pgtest.Cluster, seed uint64) *storm {
 	}
 }
 
-// once is the storm that is run every time. It plays the deck once.
+// once returns the storm that runs by default. It injects each fault in deck once.
 func once(t *testing.T, c *pgtest.Cluster, seed uint64) *storm {
 	s := short(t, c, seed)
 	s.lasts = 0

@@ -100,7 +100,7 @@ func (p *process) tell(o instruction) {
 	}
 }
 
-// setClocks sets its clocks wrong, or right again.
+// setClocks sets the errors of the node's engine clock and machine clock. Zero makes a clock correct again.
 func (p *process) setClocks(clock, machine time.Duration) {
 	a, b := clock.Microseconds(), machine.Microseconds()
 	p.tell(instruction{Clock: &a})
@@ -139,8 +139,9 @@ func (p *process) end(within time.Duration) bool {
 	}
 	p.mu.Unlock()
 
-	// A node that was told to doze pauses at its next change under a lease. That may come only now, when it takes over
-	// from a node that has ended, and the pause is the storm's doing.
+	// A node that got the instruction Doze pauses before its next change under a lease. That change may come only now,
+	// when the node takes over from one that has ended. Keep waking the node, because the storm itself caused that
+	// pause.
 	for deadline := time.Now().Add(within); time.Now().Before(deadline); {
 		p.wake()
 		if p.wait(100 * time.Millisecond) {

@@ -106,7 +106,7 @@ func (s *storm) startNode(p *process) error {
 	return p.start(s.seed*1000 + s.lives)
 }
 
-// close leaves nothing behind.
+// close kills the nodes, closes their proxies and drops the database.
 func (s *storm) close() {
 	for _, p := range s.nodes {
 		p.kill()
@@ -146,9 +146,9 @@ func (s *storm) direct(ctx context.Context) (*postgres.Store, error) {
 	return postgres.Open(ctx, postgres.Config{URL: s.address, Conns: 4})
 }
 
-// stealLeases ends the leases of all districts early, as if their owners had been paused for
-// long, takes them as another node would, and holds them idle for a while. Any later
-// write under an old fence is a fault.
+// stealLeases ends the leases of all districts early, as if their owners had been paused for long. It then takes the
+// leases as another node would, and holds them for the duration keep without working. Any later write under an old
+// fence breaks a guarantee.
 func (s *storm) stealLeases(ctx context.Context, keep time.Duration) error {
 	st, err := s.direct(ctx)
 	if err != nil {

@@ -158,8 +158,8 @@ func TestInvalidLoadIsRefused(t *testing.T) {
 	}
 }
 
-// twoLoads returns a register of two loads: a calendar, two units and a procedure, then
-// the procedure's new version and a third unit.
+// twoLoads returns the configuration log of two loads. The first has a calendar, two units and a procedure. The second
+// adds a new version of the procedure and a third unit.
 func twoLoads(t *testing.T) []configlog.Record {
 	s, a := load(t, &configlog.State{District: "d"}, file(2, 1), plain(t, "1"), start)
 	_, b := load(t, s, file(3, 2), plain(t, "1"), start.Add(time.Hour))
@@ -189,7 +189,7 @@ func TestAlteredConfigLogRecordIsReportedAtItsPosition(t *testing.T) {
 		records, seq := alter(twoLoads(t))
 		named(t, name, records, seq)
 	}
-	// Each bit of each record, as a store would give it back beside its hash.
+	// Flip each bit of each record, and keep the record's stored hash.
 	whole := twoLoads(t)
 	for i, r := range whole {
 		for bit := range len(r.Bytes) * 8 {

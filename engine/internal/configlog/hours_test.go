@@ -12,12 +12,12 @@ import (
 
 func init() { testenv.FixProperties(20) }
 
-// After any changes, each day has the hours that a clerk gets who writes each change over the days from its first on.
+// The model is an array with the hours of each day. Each change overwrites the array from its first day to the end.
 func TestChangedOfficeHoursMatchNaiveModel(t *testing.T) {
 	const days = 20
 	first := calendar.DateOf(2026, 5, 4)
 	everyDay, _ := calendar.ParseWeekdays("mon-sun")
-	var closingAt [3]*calendar.Calendar // by the hours after noon at which the office closes
+	var closingAt [3]*calendar.Calendar // indexed by the hours after noon at which the office closes
 	for i := range closingAt {
 		sessions := []calendar.Sessions{{Days: everyDay, Hours: []calendar.Session{{From: 480, To: 720 + 60*i}}}}
 		cal, err := calendar.New(calendar.Data{Name: "wall", Edition: "1", From: first, To: first + days - 1, Sessions: sessions})

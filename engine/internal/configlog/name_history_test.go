@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// career records one step of the officer binh each day, and keeps the name that a store would hold.
+// career records one change to the officer binh each day, and keeps the name that a store would hold.
 type career struct {
 	t      *testing.T
 	state  *State

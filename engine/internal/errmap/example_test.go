@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The caller gets a kind, a message and a hint, and the store's error remains the cause.
+// Wrap gives the error a kind, a message and a hint for users. The store's error remains its cause.
 func ExampleWrap() {
 	err := errmap.Wrap(store.ErrFull)
 

@@ -25,8 +25,7 @@ import (
 
 func init() { testenv.FixProperties(20) }
 
-// district is a register with one calendar, and a unit of two officers for each
-// role of a procedure.
+// district is a fake configuration log with one calendar, and a unit of two officers for each role of a procedure.
 type district struct {
 	calendar *calendar.Calendar
 	org      *organisation.Timeline
@@ -65,8 +64,8 @@ func newDistrict(t *testing.T) *district {
 
 var begin = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 
-// wander returns the journal of a random case and the instant until which it was swept.
-// Refused commands are part of the test.
+// wander sends random commands to a new case, some of which are refused. It returns the journal, and the time up to
+// which timers were fired.
 func (d *district) wander(t *rapid.T) (entries []journal.Entry, now time.Time) {
 	c, now := &casefile.Case{ID: "c1", District: "d1"}, begin
 	var buf decider.Decision
@@ -123,8 +122,8 @@ func TestAForgedBranchCausesNoPanic(t *testing.T) {
 	}
 }
 
-// A history has the state of the case before each entry and its holders. Neither later
-// entries nor sweeps change it.
+// A history has the state of the case before each entry, and its assignees. It depends neither on later entries nor on
+// whether due timers were written.
 func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 	d := newDistrict(t)
 	stood := cmp.Options{
@@ -182,7 +181,7 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 	})
 }
 
-// last returns the holder after an entry, or "".
+// last returns the assignee after entry seq, or "".
 func last(line []history.HoldingPeriod, seq int64) (who string) {
 	for _, h := range line {
 		if h.Seq <= seq {
@@ -192,8 +191,8 @@ func last(line []history.HoldingPeriod, seq int64) (who string) {
 	return who
 }
 
-// A case is settled where it only awaits collection, but not where the applicant's
-// answer gives an office more work.
+// A case is resolved when it only awaits collection. It is not resolved while the applicant's answer would give an
+// office more work.
 func TestCaseIsResolvedOnlyWhenNoOfficeOwesWork(t *testing.T) {
 	collected := 0
 	for _, name := range procedures.Names() {

@@ -9,7 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/internal/kv"
 )
 
-// The code that stores an officer's settings says nothing about erasure. The table's rule does.
+// Each table declares how it is erased, so the code that stores an officer's settings needs no erasure logic of its
+// own.
 func Example() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{})

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// storedKinds are kinds that databases have items of, so their tables must keep these names.
+// storedKinds lists the kinds of item that existing databases contain. Their tables must keep these names.
 var storedKinds = strings.Fields(`alert attachment-mark child clock dead-letter draft invitation keys list metadata
 	name notification-choice parked password pending-notification plan rejecter reserved-service restore revision seal
 	seen sent session setup setup-lease subscribed subscriptions-changed token told tree voided webhook withdrawal`)
@@ -24,8 +24,8 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// filled returns a store in which the districts a and b have an item of each name, in each stored
-// kind and in a kind of no table.
+// filled returns a store in which the districts a and b have an item with each of the names. They have these items in
+// each of storedKinds, and in one kind that no table declares.
 func filled(t *testing.T, names ...string) store.Items {
 	s := memory.New(memory.Config{})
 	for _, kind := range append(slices.Clone(storedKinds), "undeclared") {
@@ -47,7 +47,7 @@ func keys(t *testing.T, s store.Items) (all []string) {
 	return all
 }
 
-// lacking returns those of before that the store does not have, joined by spaces.
+// lacking returns the keys in before that the store no longer has, joined by spaces.
 func lacking(t *testing.T, s store.Items, before []string) string {
 	left := keys(t, s)
 	return strings.Join(slices.DeleteFunc(slices.Clone(before), func(key string) bool { return slices.Contains(left, key) }), " ")

@@ -24,7 +24,7 @@ func TestQueryNodeSharesOnlyStateValidAtItsTime(t *testing.T) {
 	}
 }
 
-// Every query derives a node.
+// Every query calls Over, so its cost matters.
 func BenchmarkOver(b *testing.B) {
 	n := New(Config{Store: memory.New(memory.Config{}), LocalNow: time.Now})
 	overlay := overlay.NewOverlay(n.Store, time.Now(), false)

@@ -16,8 +16,8 @@ import (
 
 var caseID = record.KeyID("ward", "a")
 
-// storedCase returns a case that was opened and then moved, with a sound chain of some entries. forge, if it is not
-// nil, alters each entry before it is hashed.
+// storedCase returns a stored case with a valid hash chain of the given length: an opening, followed by transitions. If
+// forge is not nil, it alters each entry before the entry is hashed.
 func storedCase(t *testing.T, length int64, forge func(*journal.Entry)) *store.Loaded {
 	stored := &store.Loaded{Row: store.Row{District: "ward", Case: caseID, Seq: length}}
 	var prev [32]byte
@@ -42,7 +42,7 @@ func storedCase(t *testing.T, length int64, forge func(*journal.Entry)) *store.L
 	return stored
 }
 
-// otherFrom makes a history differ from the usual one, beginning at an entry.
+// otherFrom returns a forge function for storedCase that makes the entries differ from entry seq on.
 func otherFrom(seq int64) func(*journal.Entry) {
 	return func(e *journal.Entry) {
 		if e.Seq >= seq {

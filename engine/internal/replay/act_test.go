@@ -28,7 +28,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// licence gives five working days, or ten for a large matter.
+// licence is a procedure that allows five working days, or ten if the field "large" is set.
 const licence = `
 language: 1
 procedure: licence
@@ -129,7 +129,8 @@ func (o *office) open(at time.Time, name string, changes ...func(*engine.Opening
 	o.numbers[name] = opened.Number
 }
 
-// do gives a command with a reason, if it takes one, and with values that are given as names and values in turn.
+// do sends a command that must be accepted, and adds a reason if the command takes one. The values are pairs of an
+// input name and its value.
 func (o *office) do(at time.Time, name, officer, event string, values ...string) {
 	o.Helper()
 	must(o, o.attempt(at, name, officer, event, values...))
@@ -175,8 +176,8 @@ func (o *office) onBothStores(check func(store.Store)) {
 	}))
 }
 
-// lists fails unless the audit passes, and lists exactly some acts. Each is written as its check, its author and the
-// names of its cases.
+// lists checks that the audit passes, and that it lists exactly the given findings. Each is written as "CHECK by
+// AUTHOR: CASES", or as "CHECK: CASES" if it has no author.
 func (o *office) lists(want ...string) {
 	o.Helper()
 	o.onBothStores(func(s store.Store) {
@@ -196,7 +197,8 @@ func (o *office) lists(want ...string) {
 	})
 }
 
-// countsLate fails unless the audit counts n late first promises, beside the two of the scene's first week.
+// countsLate checks that the audit counts n missed original due dates, in addition to the two from the scene's first
+// week.
 func (o *office) countsLate(n int64) {
 	o.Helper()
 	if got := o.passes().Figures[0].OriginalDues[casefile.OriginalDueLate] - 2; got != n {
@@ -204,7 +206,7 @@ func (o *office) countsLate(n int64) {
 	}
 }
 
-// finds fails unless the report has a finding of an indicator in exactly the named cases.
+// finds checks that exactly the named cases have a finding of the given indicator in the report.
 func (o *office) finds(indicator string, want ...string) {
 	o.Helper()
 	o.onBothStores(func(s store.Store) {
@@ -222,7 +224,7 @@ func (o *office) finds(indicator string, want ...string) {
 	})
 }
 
-// names returns the sorted names of those cases that the office has opened.
+// names converts case numbers to the names that were given to office.open, and sorts them. It omits other cases.
 func (o *office) names(numbers ...string) (names []string) {
 	for name, number := range o.numbers {
 		if slices.Contains(numbers, number) {
@@ -233,7 +235,7 @@ func (o *office) names(numbers ...string) (names []string) {
 	return names
 }
 
-// withoutCommits is a store that takes records of the register, but no entries.
+// withoutCommits is a store that accepts configuration records, but no journal entries.
 type withoutCommits struct{ store.Store }
 
 func (withoutCommits) Commit(context.Context, []store.Change) ([]store.Outcome, error) {
@@ -242,7 +244,8 @@ func (withoutCommits) Commit(context.Context, []store.Change) ([]store.Outcome, 
 
 var fifteenDays = []string{"}, 5 working days]", "}, 15 working days]"}
 
-// acts are the ways to improve a figure that break no rule. Each has a case that gains by it, and an honest one that does not.
+// acts lists ways to improve a district's figures without breaking a rule. Each has a case that gains by it, and an
+// honest case that does not.
 var acts = []attack{
 	{"a district chooses its own indicators", func(s *scene) {
 		o := newOffice(s)

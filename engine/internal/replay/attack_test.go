@@ -72,7 +72,7 @@ func (d *database) exec(t testing.TB, statement string, args ...any) int64 {
 	return n
 }
 
-// historyTables are the tables in which a cheat must leave nothing that disagrees.
+// historyTables lists the tables that an attacker must keep consistent with a forged history.
 var historyTables = []string{"district", "register", "cases", "numbers", "journal", "private", "summary", "tally", "total", "revision", "reader", "item"}
 
 func (d *database) empty(t testing.TB) {
@@ -108,14 +108,15 @@ func (d *database) overwrite(t testing.TB, from *database) {
 	}
 }
 
-// scene is a district after its week, with a witness's seals of it, in the hands of its operator.
+// scene is the setting of an attack. It is a district that has played the steps of week, with a witness's checkpoints.
+// The attacker is the operator, who has direct access to the database.
 type scene struct {
 	*ward
 	db, scratch *database
 }
 
-// rewrite replaces the district's history with another, whose entries all obey the rules and have fresh
-// hashes. The operator has the program make them in a scratch database.
+// rewrite replaces the district's history with that of the given steps. The new entries obey the rules and have valid
+// hashes, because a real engine writes them in a scratch database.
 func (s *scene) rewrite(steps []step) {
 	forged := s.scratch.open(s)
 	s.scratch.empty(s)
@@ -124,26 +125,28 @@ func (s *scene) rewrite(steps []step) {
 	s.start(s.store)
 }
 
-// passes audits the district against its seals, and returns the text of the verdict.
+// passes checks that the audit against the checkpoints passes, and that its text contains each of want. It returns the
+// audit.
 func (s *scene) passes(want ...string) auditview.Audit {
 	s.Helper()
 	return expect(s, auditOf(s, s.store, s.checkpoints), "", want...)
 }
 
-// isCaught fails unless a check catches the district, with or without seals.
+// isCaught checks that the audit fails at the given check, and that its text contains each of want. The checkpoints may
+// be nil.
 func (s *scene) isCaught(checkpoints checkpoint.Archive, by auditview.Check, want ...string) {
 	s.Helper()
 	expect(s, s.auditEveryWay(checkpoints), by, want...)
 }
 
-// onlyCheckpointsCatch is isCaught for a rewrite that is good enough to pass without seals.
+// onlyCheckpointsCatch checks that the audit passes without checkpoints, but fails at the given check with them.
 func (s *scene) onlyCheckpointsCatch(by auditview.Check, want ...string) {
 	s.Helper()
 	s.isCaught(nil, "", "Consistent: every entry follows from the rules. Without checkpoints, a rewritten history cannot be ruled out.")
 	s.isCaught(s.checkpoints, by, want...)
 }
 
-// auditCopy writes an audit copy of the database, and audits it against the seals.
+// auditCopy writes an audit copy of the database, and audits it against the checkpoints.
 func (s *scene) auditCopy() (v auditview.Audit) {
 	s.Helper()
 	path := filepath.Join(s.TempDir(), "audit.db")
@@ -157,14 +160,15 @@ func (s *scene) auditCopy() (v auditview.Audit) {
 	return v
 }
 
-// onBoth is expect for the audits of the database and of an audit copy, against the seals. It returns both.
+// onBoth audits the database and an audit copy of it against the checkpoints. It checks both results with expect, and
+// returns them.
 func (s *scene) onBoth(failedAt auditview.Check, want ...string) []auditview.Audit {
 	s.Helper()
 	return []auditview.Audit{expect(s, s.auditEveryWay(s.checkpoints), failedAt, want...), expect(s, s.auditCopy(), failedAt, want...)}
 }
 
-// auditEveryWay audits the database with one worker. It fails unless eight workers, each with one case at a time, give the
-// same verdict, and unless what was caught is also caught while the database is in use.
+// auditEveryWay audits the database with one worker, and returns the result. It checks that eight workers, each with
+// one case at a time, give the same result. If the audit fails, it must also fail while the database is in use.
 func (s *scene) auditEveryWay(checkpoints checkpoint.Archive) (v auditview.Audit) {
 	s.Helper()
 	replay.WithWorkers(1, 64, func() { v = auditOf(s, s.store, checkpoints) })
@@ -199,7 +203,8 @@ func (b *busyStore) Cursors(ctx context.Context, districts ...string) (map[strin
 	return all, err
 }
 
-// expect fails unless an audit failed at a check, or passed for "", and its text has each of want.
+// expect checks that the audit v failed at the check failedAt, or passed if failedAt is empty. The audit's text must
+// contain each of want.
 func expect(t testing.TB, v auditview.Audit, failedAt auditview.Check, want ...string) auditview.Audit {
 	t.Helper()
 	text := render.Text(v, i18n.EN)
@@ -230,19 +235,19 @@ func (s *scene) wantOverdue(n int) {
 	}
 }
 
-// An attack is a way in which a cheat once passed an audit. It starts from a district after its week. It plays
-// the honest counterpart first, and then the cheat on the same database.
+// An attack is a way of cheating that once passed an audit. Its play function first does the honest counterpart, and
+// then cheats on the same database.
 type attack struct {
 	name string
 	play func(s *scene)
 }
 
-// attacks are those that alter the history or its meaning.
+// attacks lists the attacks that alter the history or its meaning.
 var attacks = []attack{
 	{"a late case is made punctual", func(s *scene) {
 		s.passes("Unchanged since 12:00 on 2 March 2026, according to 3 checkpoints. Longest gap between checkpoints: 48 h; 0 entries are newer than the last checkpoint.")
 		s.play(open(thursday.Add(time.Hour), "new"), transition(thursday.Add(2*time.Hour), "new", "pass", "an"))
-		s.passes("2 entries are newer than the last checkpoint") // growth
+		s.passes("2 entries are newer than the last checkpoint") // new entries are no discrepancy
 		s.hasNoFindings()
 
 		steps := week()
@@ -269,7 +274,7 @@ var attacks = []attack{
 
 		s.rewrite(cut)
 		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "the district log had 11 entries, and now has 6")
-		s.play(recordRestore(thursday.Add(-time.Hour), "chi")) // a restore before the seal does not explain it
+		s.play(recordRestore(thursday.Add(-time.Hour), "chi")) // a restore before the checkpoint does not explain it
 		s.isCaught(s.checkpoints, auditview.CheckCheckpointLog)
 	}},
 	{"a case is dropped", func(s *scene) {
@@ -362,7 +367,8 @@ var attacks = []attack{
 	}},
 }
 
-// sampled joins lists. In the everyday run it takes only the first of each list, and every seventh after it.
+// sampled concatenates lists. Without the build tag "full", it takes only the first element of each list, and every
+// seventh after it.
 func sampled[T any](lists ...[]T) (sample []T) {
 	if testenv.Full {
 		return slices.Concat(lists...)
@@ -376,7 +382,7 @@ func sampled[T any](lists ...[]T) (sample []T) {
 	return sample
 }
 
-// On PostgreSQL only the first of each kind is played, unless MOTCUA_REWRITES is set.
+// On PostgreSQL, only the first element of attacks, frauds and acts is played, unless MOTCUA_REWRITES is set.
 func TestEachAttackIsCaughtAndItsHonestCounterpartPasses(t *testing.T) {
 	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
 		t.Run(name, func(t *testing.T) {

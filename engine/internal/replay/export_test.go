@@ -6,14 +6,15 @@ import (
 	"github.com/motcua/motcua/engine/audit/auditview"
 )
 
-// Without runs f while audits leave out a check. Nothing else may audit meanwhile.
+// Without runs f with one check of the audit disabled. No other audit may run concurrently.
 func Without(check auditview.Check, f func()) {
 	defer func() { omitted = "" }()
 	omitted = check
 	f()
 }
 
-// WithWorkers runs f while audits have that many cores, and pages of that many cases. Nothing else may audit meanwhile.
+// WithWorkers runs f with audits limited to the given number of cores and of cases per page. No other audit may run
+// concurrently.
 func WithWorkers(cores, cases int, f func()) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cores))
 	defer func(cases int, entries int64) { pageCases, pageEntries = cases, entries }(pageCases, pageEntries)

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// A request records a suspension by the second entry of its parent, which has only its opening.
+// A child case records a suspension that cites entry 2 of its parent, but the parent's journal has only the opening.
 func TestANoticeThatTheParentNeverSentIsCaught(t *testing.T) {
 	asking := strings.NewReplacer(
 		"Kiểm tra | Check\n", "Kiểm tra | Check\n    waits_for: child\n    opens: {planning: {at: boss, within: 1 working day}}\n",

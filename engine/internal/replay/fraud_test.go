@@ -35,7 +35,7 @@ func acceptingAll(v auditview.Audit) auditview.Audit {
 	return v
 }
 
-// weekFigures are the recomputed figures of the week.
+// weekFigures is the line of figures that an audit recomputes for the history of week.
 const weekFigures = "ward: 3 cases, 1 open; 1 of 3 on time; 1 overdue or step late and 0 in a loop"
 
 // publish publishes a procedure file.
@@ -64,7 +64,7 @@ func (w *ward) wantOnTime(n int) {
 	}
 }
 
-// frauds are the attacks that leave the sealed history alone, and change what people read of it.
+// frauds lists the attacks that leave the checkpointed history alone, and change what people read of it.
 var frauds = []attack{
 	{"a timer is switched off", func(s *scene) {
 		s.play(open(thursday, "new"), fireTimers(thursday))
@@ -310,7 +310,7 @@ var frauds = []attack{
 		s.isCaught(nil, auditview.CheckRules, `the search key "@handle" is missing`)
 		s.db.exec(s, "update @private set value = salt where name = 'name'")
 		s.isCaught(nil, auditview.CheckRules, `the private value "name" does not match`)
-		expect(s, s.auditCopy(), "", "left out of this copy") // it takes the full database
+		expect(s, s.auditCopy(), "", "left out of this copy") // only an audit of the full database can detect this
 	}},
 	{"a file is swapped, and then deleted", func(s *scene) {
 		dir := s.TempDir()
@@ -356,7 +356,7 @@ var frauds = []attack{
 		if gone.OK || !isIncomplete || !isListed {
 			s.Errorf("without the file, OK is %v:\n%s", gone.OK, text)
 		}
-		expect(s, s.auditCopy(), "", "left out of this copy") // it takes the full database
+		expect(s, s.auditCopy(), "", "left out of this copy") // only an audit of the full database can detect this
 	}},
 }
 

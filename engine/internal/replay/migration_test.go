@@ -96,8 +96,8 @@ func forgeMigration(t *testing.T, alter func(w *ward, e *journal.Entry)) *ward {
 	return w
 }
 
-// The audit decides a migration again, in the database and in an audit copy. A proof has no rules to
-// decide by, but refuses what no migration may do.
+// An audit replays the migration, both in the database and in an audit copy. The verifier of a proof has no procedure
+// rules to replay, but rejects changes that no migration may make.
 func TestAForgedMigrationIsCaught(t *testing.T) {
 	for name, x := range map[string]struct {
 		alter            func(w *ward, e *journal.Entry)
@@ -204,7 +204,7 @@ func TestProofIncludesEveryProcedureVersionOfItsCase(t *testing.T) {
 	check("without the version", doc, false)
 }
 
-// forger alters the entry of each opening before it is stored.
+// forger is a store that passes each opening entry to alter before storing it.
 type forger struct {
 	store.Store
 	t     *testing.T

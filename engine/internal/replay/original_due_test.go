@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// waits are the replacements by which the licence can wait for a fee, which pauses its timer, and for the tax office,
-// which does not.
+// waits holds the replacements that add two waits to the licence. The wait for a fee pauses the timer, and the wait for
+// the tax office does not.
 var waits = []string{
 	"paused_in: [lacking]", "paused_in: [lacking, paying]",
 	"      look_up:", "      charge: {title: Thu phí | Charge, at_most: 1, to: paying}\n" +
@@ -40,7 +40,7 @@ func newWaitingOffice(s *scene, names ...string) *office {
 	return o
 }
 
-// moveAll has Bình make a move in the named cases.
+// moveAll makes Bình send the same transition to each of the named cases.
 func (o *office) moveAll(at time.Time, event string, names ...string) {
 	o.Helper()
 	for _, name := range names {
@@ -48,7 +48,8 @@ func (o *office) moveAll(at time.Time, event string, names ...string) {
 	}
 }
 
-// ownWordActs are the gains for which there is only the district's word. A working day has eight hours.
+// ownWordActs lists the ways to gain time that rest only on the district's own statement. A working day has eight
+// hours.
 var ownWordActs = []attack{
 	{"the desk ends a late request for documents", func(s *scene) {
 		o := newWaitingOffice(s, "sham", "prompt", "needless")
@@ -117,7 +118,7 @@ var ownWordActs = []attack{
 		o.moveAll(march(18, 17), "grant", "shelved")
 
 		o.lists("leave by chi: shelved")
-		s.passes("working time gained or moved: 16 h") // the whole excess, which is less than the leave
+		s.passes("working time gained or moved: 16 h") // the whole overrun, which is less than the leave
 	}},
 	{"the desk withdraws an overdue case", func(s *scene) {
 		o := newWaitingOffice(s, "overdue", "punctual")

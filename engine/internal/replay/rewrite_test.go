@@ -22,20 +22,21 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// history is a random honest history, and its witness's seals. It ends with a seal.
+// history is a random honest history with its witness's checkpoints. It ends with a checkpoint.
 type history struct {
-	steps       []step // that have survived, without the witness's
+	steps       []step // those that no restore has lost, without the witness steps
 	checkpoints archive
-	end         time.Time // of the last seal
-	quiet       time.Time // nothing was written from then until the last seal
+	end         time.Time // the time of the last checkpoint
+	quiet       time.Time // nothing was written from then until the last checkpoint
 }
 
-// newHistory plays a history and returns its store. One in three loses its tail in a recorded restore.
+// newHistory plays a random history, and returns it with its store. One history in three loses its last steps in a
+// recorded restore.
 func newHistory(t *testing.T, r *rand.Rand) (h history, _ store.Store) {
 	w, now := newWard(t, inMemory()), monday
 	var cases []string
 	play := func(s step) {
-		if w.try(s) != nil { // it stays, because it has written what fell due before it
+		if w.try(s) != nil { // keep a refused step, because it has fired the timers that were due
 			s.name = "refused"
 		}
 		if s.name != "witness" {
@@ -69,7 +70,7 @@ func newHistory(t *testing.T, r *rand.Rand) (h history, _ store.Store) {
 			default:
 				play(witness(now))
 				cases = append(cases, "case "+strconv.Itoa(len(cases)))
-				play(open(at, cases[len(cases)-1])) // perhaps a second before the seal
+				play(open(at, cases[len(cases)-1])) // perhaps a second before the checkpoint
 			}
 		}
 	}
@@ -105,7 +106,7 @@ func forge(t *testing.T, steps ...step) *ward {
 	return w
 }
 
-// anyStep returns the index of a random step whose name has one of the beginnings.
+// anyStep returns the index of a random step whose name starts with one of the given prefixes.
 func (h *history) anyStep(r *rand.Rand, beginnings ...string) int {
 	for {
 		if i := r.IntN(len(h.steps)); slices.ContainsFunc(beginnings, func(b string) bool { return strings.HasPrefix(h.steps[i].name, b) }) {
@@ -114,7 +115,7 @@ func (h *history) anyStep(r *rand.Rand, beginnings ...string) int {
 	}
 }
 
-// then returns a store with the whole history, and further steps.
+// then returns a new ward that has played the whole history, followed by the steps in more.
 func (h *history) then(t *testing.T, more ...step) *ward {
 	w := forge(t, h.steps...)
 	w.play(more...)
@@ -133,7 +134,7 @@ func (s virtualClock) Now(context.Context) (time.Time, bool, error) { return tim
 
 var commands = []string{"open", "pass", "sign", "erase"}
 
-// rewrites are what a cheat does to a history. Each returns the store that he hands over.
+// rewrites lists ways to falsify a history. Each returns the store that the attacker hands to the auditor.
 var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a command gets another time, if only by a microsecond
 		steps := slices.Clone(h.steps)
@@ -162,13 +163,15 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 		first := []step{load(h.steps[0].at, "binh", wardFile), load(h.steps[0].at, "an", strings.Replace(wardFile, "Bình", "Binh", 1))}[r.IntN(2)]
 		return forge(t, append([]step{first}, h.steps[1:]...)...).store
 	},
-	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a command is dated before the last seal
+	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a command is dated before the last checkpoint
 		return h.then(t, transition(between(r, h.quiet, h.end), "last", "pass", "an")).store
 	},
-	func(t *testing.T, r *rand.Rand, h *history) store.Store { // and so is a register record
+	// a configuration record is dated before the last checkpoint
+	func(t *testing.T, r *rand.Rand, h *history) store.Store {
 		return h.then(t, load(between(r, h.quiet, h.end), "an", closedOn("2026-12-01"))).store
 	},
-	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a command is dated after the last seal, but before a later entry
+	// a command is dated after the last checkpoint, but before a later entry
+	func(t *testing.T, r *rand.Rand, h *history) store.Store {
 		later := h.end.Add(time.Hour)
 		return h.then(t, open(later, "new"), transition(between(r, h.end, later), "last", "pass", "an")).store
 	},
@@ -179,7 +182,7 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 		w.play(transition(at, "last", "pass", "an"), recordRestoreTo(h.end.Add(time.Hour), "chi", found[0].Log))
 		return w.store
 	},
-	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a list says something else
+	func(t *testing.T, r *rand.Rand, h *history) store.Store { // a summary, from which lists are read, is altered
 		w := h.then(t)
 		rows, err := w.store.Summaries(t.Context(), store.SummaryQuery{District: "ward", Limit: 100})
 		must(t, err)
@@ -221,15 +224,16 @@ var rewrites = []func(t *testing.T, r *rand.Rand, h *history) store.Store{
 		return h.then(t, open(at, "slow"), transition(at, "slow", "pass", "an"),
 			load(at.Add(3*day), "an", closedOn("2026-03-24")), transition(at.Add(3*day+time.Hour), "slow", "sign", "chi")).store
 	},
-	func(t *testing.T, _ *rand.Rand, h *history) store.Store { // a day is closed beforehand, so that no first promise shows it
+	// a day is closed beforehand, so that no original due date shows it
+	func(t *testing.T, _ *rand.Rand, h *history) store.Store {
 		at := march(23, 9)
 		return h.then(t, load(at.Add(-time.Hour), "an", closedOn("2026-03-24")),
 			open(at, "slow"), transition(at, "slow", "pass", "an"), transition(at.Add(3*day), "slow", "sign", "chi")).store
 	},
 }
 
-// caughtBy returns the check that fails, or else the one that asks for an explanation which the honest
-// history does not owe, or "".
+// caughtBy returns the check at which the audit fails. If the audit passes, it returns the first check that lists a
+// finding, or "". It ignores restores and erasures, which honest histories have too.
 func caughtBy(v auditview.Audit) auditview.Check {
 	if v = acceptingAll(v); !v.OK {
 		return v.FirstDiscrepancy.Check

@@ -22,8 +22,8 @@ func excuse(at time.Time, name, head string, from, to time.Time) step {
 	return command(at, name, head, auth.SignedIn, engine.Command{Event: engine.Rule, Input: values})
 }
 
-// forgeRuling is excuse by a program of the operator's own, which leaves out the check against the spans. Its entry is
-// the one that Decide gives, and has the right hash.
+// forgeRuling is like excuse, but bypasses the check that the period belongs to the head's unit, as a modified program
+// could. The entry is the one that Decide gives, and has a valid hash.
 func forgeRuling(at time.Time, name, head string, from, to time.Time) step {
 	return step{"forge", at, func(w *ward) error {
 		cmd := &decider.Command{
@@ -40,12 +40,13 @@ func forgeRuling(at time.Time, name, head string, from, to time.Time) step {
 	}}
 }
 
-// In the week, the case "late" lay at the desk until Monday at 11:00, and then with Chi. Both units are top units.
+// rulingActs lists the attacks that use rulings. In the history of week, the case "late" was at the desk until Monday
+// at 11:00, and then with Chi. Neither unit has a parent.
 var rulingActs = []attack{
 	{"a head excuses the time of a unit that is not theirs", func(s *scene) {
 		s.play(excuse(thursday.Add(time.Hour), "late", "chi", monday.Add(day), monday.Add(2*day)))
 		s.onBoth("", "by «chi»: excused the time from 03/03/2026 09:00 to 04/03/2026 09:00", "concerns its author's own time",
-			"working time gained or moved: 8 h") // one day, which is less than the excess of the step
+			"working time gained or moved: 8 h") // one day, which is less than the overrun of the step
 
 		s.play(forgeRuling(thursday.Add(2*time.Hour), "late", "chi", monday, monday.Add(time.Hour)))
 		s.isCaught(nil, auditview.CheckRules, "this time belongs to «Desk», so only that unit's head may decide who is charged for it")

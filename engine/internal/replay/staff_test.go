@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/auth"
 )
 
-// consultation are the replacements by which the licence can ask for an opinion, as often as the desk likes.
+// consultation holds the replacements that let the licence ask for an opinion repeatedly.
 var consultation = []string{
 	"roles: {desk:", "roles: {boss: Lãnh đạo | Boss, desk:",
 	"      look_up:", "      consult: {title: Hỏi | Ask, at_most: 9, to: consulting}\n      look_up:",

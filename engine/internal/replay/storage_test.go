@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 )
 
-// rebuildIndex builds the index summary_changed from another definition, and puts the text of the true one back.
+// rebuildIndex returns SQL that rebuilds the index summary_changed from a false definition, and then puts the true
+// definition's text back into the schema.
 func rebuildIndex(definition string) string {
 	return `create temp table was as select sql from sqlite_schema where name = 'summary_changed';
 		drop index summary_changed;
@@ -63,7 +64,7 @@ func TestForgedStorageIsCaught(t *testing.T) {
 }
 
 // The case is received on Monday, and its first step is due on Tuesday. Nothing is written after Monday's copy, so that
-// copy matches Friday's seal.
+// copy matches Friday's checkpoint.
 func TestOldCopyIsCountedAsOfNewestCheckpoint(t *testing.T) {
 	w := newWard(t, inMemory())
 	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "shelved"), fireTimers(monday), witness(monday))

@@ -31,7 +31,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// proved returns a district, and a proof of its late case, whose calendar has changed on the way.
+// proved returns a district and a proof of its case "late". The district's calendar changed while that case was open.
 func proved(t testing.TB) (*ward, auditview.CaseProof) {
 	w := newWard(t, inMemory())
 	w.play(slices.Insert(week(), 7, load(monday.Add(4*time.Hour), "an", closedOn("2026-04-01")))...)
@@ -48,7 +48,7 @@ func marshal(t testing.TB, v any) []byte {
 	return file
 }
 
-// alterations are changes of a proof, none of which may pass.
+// alterations lists changes to a proof. The verifier must reject each of them.
 var alterations = map[string]func(p *auditview.CaseProof){
 	"number": func(p *auditview.CaseProof) { p.Number = "ward-260302-0001" },
 	"size of the seal": func(p *auditview.CaseProof) {

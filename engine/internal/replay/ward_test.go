@@ -89,7 +89,7 @@ var monday = time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
 
 const day = 24 * time.Hour
 
-// secret is that of every district here, so that rows can be moved between databases.
+// secret is the secret of every district in these tests, so that rows can be moved between databases.
 var secret = bytes.Repeat([]byte{7}, 32)
 
 var vietnam = sync.OnceValues(func() (*calendar.Calendar, error) { return procedures.Calendar("vietnam") })
@@ -101,14 +101,15 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// ward is an engine on a real clock that shows whatever the test says, as an operator's would.
+// ward is an engine whose store has no virtual clock. Its system clock returns the field now, because a real operator
+// can also set the clock at will.
 type ward struct {
 	testing.TB
 	store       store.Store
 	engine      *engine.Engine
 	now         time.Time
 	random      *rand.ChaCha8
-	checkpoints archive // of its witness
+	checkpoints archive // kept by the witness
 	// configure, if set, changes the configuration of the engines that start from now on.
 	configure func(*engine.Config)
 }
@@ -209,12 +210,12 @@ func erase(at time.Time, name, head string) step {
 	})
 }
 
-// fireTimers writes what has fallen due, and the summaries.
+// fireTimers returns a step that runs the background work, which fires due timers and writes summaries.
 func fireTimers(at time.Time) step {
 	return step{"fire timers", at, func(w *ward) error { return w.engine.RunOnce(w.Context()) }}
 }
 
-// witness has the witness take the seal of every district.
+// witness returns a step in which the witness takes a checkpoint of every district.
 func witness(at time.Time) step {
 	return step{"witness", at, func(w *ward) error {
 		logs, err := audit.NewCheckpointer(w.engine).Logs(w.Context())
@@ -233,10 +234,10 @@ func witness(at time.Time) step {
 	}}
 }
 
-// recordRestore records that the district's history is what a restore has left of it.
+// recordRestore returns a step that records a restore from backup, and declares the current log to be what survived.
 func recordRestore(at time.Time, by string) step { return recordRestoreTo(at, by, math.MaxInt64) }
 
-// recordRestoreTo is recordRestore, but says that the log survived only up to a position.
+// recordRestoreTo is like recordRestore, but declares that the log survived only up to position.
 func recordRestoreTo(at time.Time, by string, position int64) step {
 	return step{"restore", at, func(w *ward) error {
 		districts := node.New(node.Config{Store: w.store}).ConfigLogs
@@ -252,14 +253,14 @@ func recordRestoreTo(at time.Time, by string, position int64) step {
 	}}
 }
 
-// archive keeps seals in memory, by district.
+// archive keeps checkpoints in memory, by district.
 type archive map[string][]checkpoint.Kept
 
 func (a archive) Districts() ([]string, error) { return slices.Sorted(maps.Keys(a)), nil }
 
 func (a archive) Checkpoints(district string) ([]checkpoint.Kept, error) { return a[district], nil }
 
-// auditOf audits a store against seals, which may be nil.
+// auditOf audits a store against checkpoints, which may be nil.
 func auditOf(t testing.TB, s store.Store, checkpoints checkpoint.Archive) auditview.Audit {
 	t.Helper()
 	v, err := audit.Replay(t.Context(), s, audit.Options{Checkpoints: checkpoints})
@@ -269,7 +270,7 @@ func auditOf(t testing.TB, s store.Store, checkpoints checkpoint.Archive) auditv
 
 func inMemory() store.Store { return memory.New(memory.Config{}) }
 
-// week is a history with three seals. The case "late" is signed a day late, "good" in time, and
+// week returns a history with three checkpoints. The case "late" is signed a day late, "good" is signed in time, and
 // "idle" is overdue at the end.
 func week() []step {
 	return []step{
@@ -284,10 +285,10 @@ func week() []step {
 	}
 }
 
-// thursday is when the week's last seal is taken.
+// thursday is the time of the last checkpoint in week.
 var thursday = monday.Add(3*day + time.Hour)
 
-// without returns steps without those whose name has one of the endings.
+// without returns a copy of steps that omits each step whose name ends with one of the endings.
 func without(steps []step, endings ...string) []step {
 	return slices.DeleteFunc(slices.Clone(steps), func(s step) bool {
 		return slices.ContainsFunc(endings, func(ending string) bool { return strings.HasSuffix(s.name, ending) })

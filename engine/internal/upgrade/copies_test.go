@@ -24,7 +24,7 @@ const (
 	proofName         = "proof.json"
 )
 
-// provedCase is the case of the proof. It has steps at another office, which were recalled.
+// provedCase names the case for which the fixture has a proof. It has steps at another office, which were recalled.
 const provedCase = "town/recalled"
 
 // saveCopies writes a backup, an audit copy and a proof into the fixture's folder.
@@ -77,14 +77,14 @@ func (f fixture) checkBackup(t *testing.T) {
 	equal(t, "the attachments", verdict.Attachments, f.want.Attachments)
 }
 
-// checkAuditCopy replays the audit copy against the seals, as an inspector does.
+// checkAuditCopy replays the audit copy against the checkpoints, as an inspector does.
 func (f fixture) checkAuditCopy(t *testing.T) {
 	verdict, err := f.replay(t, f.openCopy(t, auditCopyName))
 	must(t, err)
 	equal(t, "the fingerprint", verdict.Fingerprint, f.want.Fingerprint)
 }
 
-// checkProof verifies the proof against the seals, and then with the checker in Python.
+// checkProof verifies the proof against the checkpoints, and then with the checker in Python.
 func (f fixture) checkProof(t *testing.T) {
 	path := filepath.Join(f.dir, proofName)
 	file, err := os.ReadFile(path)

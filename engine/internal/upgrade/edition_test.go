@@ -19,12 +19,13 @@ func (f fixture) isOf040() bool { return strings.Contains(f.dir, "0.4.0") }
 // isOf050 reports whether release 0.5.0 wrote the fixture.
 func (f fixture) isOf050() bool { return strings.Contains(f.dir, "0.5.0") }
 
-// hasInferredLinks reports whether a release wrote the fixture that linked cases by their applicant.
+// hasInferredLinks reports whether the fixture comes from a release that linked cases automatically by their applicant.
 func (f fixture) hasInferredLinks() bool {
 	return f.isOf040() || f.isOf050() || strings.Contains(f.dir, "0.6.0")
 }
 
-// districtsWithCases lists the districts that have cases. The town answers for those of the hamlet, which it continues.
+// districtsWithCases lists the districts that have cases. The hamlet is not listed, because it was merged into the
+// town.
 func (f fixture) districtsWithCases() []string {
 	if f.isOf040() {
 		return []string{"ward", "town", "survey"}
@@ -32,8 +33,8 @@ func (f fixture) districtsWithCases() []string {
 	return []string{"ward", "town", "survey", "westfield", "westbank"}
 }
 
-// stateAfter returns the state that a move must lead to. That is the release's own, except where 0.4.0 gave a step that
-// was entered again its whole limit.
+// stateAfter returns the state that a recorded transition must lead to. This is the state that the release recorded,
+// with one exception: 0.4.0 gave a step its whole limit again when the step was re-entered.
 func (in *installation) stateAfter(m transition) string {
 	if in.isOf040() && m.Case == "objection" {
 		// The step has an hour, and 9 November was closed. Its two visits took 12 minutes and 1 minute of the next day,
@@ -71,7 +72,8 @@ func (in *installation) endOpenCases(t *testing.T) {
 	t.Errorf("these cases are still open, want none: %q", open)
 }
 
-// moveOnward lets an officer of a unit make a move towards the result of a case, and reports whether one could.
+// moveOnward lets an officer of a unit make a transition towards the result of a case, and reports whether any officer
+// could.
 func (in *installation) moveOnward(t *testing.T, district, number, unit string) bool {
 	units := get(in.eng.Operator().InDistrict(district).District(t.Context())).Units
 	assignee := units[slices.IndexFunc(units, func(u view.Unit) bool { return u.ID == unit })]

@@ -1,7 +1,7 @@
-// Package upgrade tests that this version of motcua can take over the databases of every release, on SQLite
-// and on PostgreSQL. Each test also runs on a database that today's code has just written. Each release
-// freezes such a database in the folder testdata, with a backup, seals and a proof. The README there describes these
-// fixtures. The package has only tests.
+// Package upgrade tests that this version of motcua can take over the databases of every release, on SQLite and on
+// PostgreSQL. Each test also runs on a database that today's code has just written. Each release freezes such a
+// database in the folder testdata, with a backup, checkpoints and a proof. The README there describes these fixtures.
+// The package has only tests.
 package upgrade
 
 import (
@@ -155,8 +155,8 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// fresh returns the folder of a fixture that today's code has written. The tests share it, because that takes seconds.
-// In the everyday run it skips the test, which leaves the frozen fixtures.
+// fresh returns the folder of a fixture that today's code has written. The tests share it, because writing it takes
+// seconds. Without the build tag "full", fresh skips the test, so that only the frozen fixtures are tested.
 func fresh(t *testing.T, b backend) string {
 	testenv.NeedFull(t)
 

@@ -71,7 +71,8 @@ states:
   granted: {title: Đã cấp | Granted, outcome: done}
 `
 
-// quickStamp is late so soon that time alone adds a party to its finding within a day.
+// quickStamp is a procedure with a limit of one hour. Within a day, the mere passing of time adds a party to its
+// finding.
 const quickStamp = `language: 1
 procedure: quick-stamp
 version: 1
@@ -186,7 +187,7 @@ func generate(t *testing.T, b backend) string {
 	check(g.store.Close())
 	check(os.WriteFile(filepath.Join(dir, b.dumpName), gzipped(t, dump()), 0o644))
 
-	// The fixture is saved. Go on, and record what this code makes of the next commands.
+	// The fixture is saved. Continue, and record the results that this version gives for the next commands.
 	g.connect(address)
 	g.moveOn()
 	check(g.store.Close())
@@ -322,14 +323,15 @@ func (g generator) fill() {
 	session, _, err := access.SignIn(g.ctx, signin.Credentials{Login: "binh", Password: "seven herons cross the river"})
 	g.want.Session = get(session, err)
 
-	// No background work follows, so this bundle's first part is still to be opened, and the move to be delivered.
+	// No background work follows, so the fixture has this bundle's first part still unopened, and the transition still
+	// undelivered.
 	g.do("bundle-accepted", "an", "accept", nil)
 	get(surveyAudit.Request(g.ctx))
 	get(access.Operator(i18n.EN).Invite(g.ctx, "ward", "binh", "https://ward.example"))
 	g.checkpoint()
 }
 
-// askTwice leaves a case in its second round of opinions, with a standing objection.
+// askTwice leaves a case in its second round of opinions, while the objection from the first round is still effective.
 func (g generator) askTwice() {
 	g.do("objection", "an", "ask", nil)
 	g.nameLastChild("objection", "objection.1")
@@ -339,7 +341,8 @@ func (g generator) askTwice() {
 	g.nameLastChild("objection", "objection.2")
 }
 
-// voidAndReplace enters a case of the backlog, voids it, and opens a case that takes over its timer.
+// voidAndReplace enters a case that was received earlier on paper, voids it, and opens a replacement that takes over
+// its timer.
 func (g generator) voidAndReplace() {
 	g.openCase("voided", "binh", engine.Opening{Procedure: "licence", Received: "2026-11-05T09:00"}, values{"reason": "From the paper register"})
 	g.do("voided", "binh", "tiep_nhan", nil)
@@ -348,7 +351,7 @@ func (g generator) voidAndReplace() {
 	g.openCase("replacement", "binh", engine.Opening{Procedure: "licence", Applicant: "Applicant of voided", Follows: g.want.Cases["voided"]}, nil)
 }
 
-// closeYesterday enters a closure late, which reaches the step of the case objection that ended late.
+// closeYesterday records a closure for the previous day. It affects a step of the case "objection" that had ended late.
 func (g generator) closeYesterday() {
 	yen := admin.For(g.as("yen"))
 	text := get(yen.DistrictFile(g.ctx)).File + "closures:\n  - {date: \"2026-11-09\", title: Bão | Storm}\n"
@@ -370,7 +373,7 @@ func (g generator) confirmClock() {
 	check(call.Node.Clock.Trust(ctx, now))
 }
 
-// moveOn moves every open case, and records where each move leads.
+// moveOn makes a transition in every open case, and records the resulting states.
 func (g generator) moveOn() {
 	g.receiver.refused = ""
 	check(g.eng.RunOnce(g.ctx))
@@ -426,7 +429,7 @@ func (g generator) do(name, officer, event string, v values) {
 	}
 }
 
-// checkpoint keeps the seal of each district, as a witness would.
+// checkpoint takes and stores a checkpoint of each district, as a witness would.
 func (g generator) checkpoint() {
 	check(os.MkdirAll(string(g.checkpoints), 0o755))
 	checkpointer := audit.NewCheckpointer(g.eng)

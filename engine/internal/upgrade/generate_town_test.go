@@ -33,7 +33,7 @@ steps:
   sign: {owner: signer, within: 1 ngày, decides: true, duty: Ký | Sign}
 `
 
-// signboard has the moves and timers that write the rarer kinds of entry.
+// signboard has the transitions and timers that write the rarer kinds of entry.
 const signboard = `language: 1
 procedure: signboard
 version: 1
@@ -113,7 +113,7 @@ states:
   refused: {title: Không cấp | Refused, outcome: lapsed}
 `
 
-// residence opens a written child in another district.
+// residence opens a child case of a separate procedure in another district.
 const residence = `language: 1
 procedure: residence
 version: 1
@@ -242,7 +242,7 @@ func (g generator) foundTown() {
 	g.load(survey, admin.LoadOptions{})
 	g.load(town, admin.LoadOptions{})
 
-	// The scheduled title yields to the later one, which the register records on the next day.
+	// The later load overrides the scheduled title. The configuration log records that on the next day.
 	g.load(replace(survey, "Field team", "First team"), admin.LoadOptions{On: calendar.DateOf(2026, 11, 10)})
 	g.load(replace(survey, "Field team", "Measuring team"), admin.LoadOptions{})
 
@@ -264,7 +264,7 @@ func (g generator) fillTown() {
 	g.transfer()
 	g.changeTown()
 
-	// Applicants are notified only when a move can no longer be taken back.
+	// Applicants are notified only when a transition can no longer be taken back.
 	g.wait(15 * time.Minute)
 }
 
@@ -447,7 +447,7 @@ func (g generator) reissue() {
 	g.wait(time.Minute)
 }
 
-// failDeliveries sends a case back, of which neither the town's webhooks nor its desk can be told.
+// failDeliveries sends a case back. The deliveries of that entry to the town's webhooks and to its desk fail.
 func (g generator) failDeliveries() {
 	const name = "town/returned"
 	for _, url := range []string{rejectingURL, unreachableURL} {
@@ -464,16 +464,16 @@ func (g generator) deferChild() {
 	g.wait(time.Minute)
 }
 
-// changeTown writes the rarer records of the register, and the entries that follow from them.
+// changeTown writes the rarer kinds of configuration record, and the entries that follow from them.
 func (g generator) changeTown() {
-	// The officer who holds the case town/passed leaves.
+	// The officer who is assigned the case town/passed leaves.
 	text := replace(town, ", khoa: [examiner]", "")
 	text = replace(text, "Xã Mới | New commune", "Phường Mới | New ward")
 	text = replace(text, "    head: son\n", "    head: son\n    succeeds: [\"hamlet:hall\"]\n")
 	text += "continues: [hamlet]\n"
 	g.load(text+"revision: 1\n", admin.LoadOptions{})
 
-	// A closure that is entered late lifts the expiries of the day before.
+	// A closure that is entered late retracts the expiries of the day before.
 	text += "closures:\n  - {date: \"2026-11-09\", title: Bão | Storm}\n"
 	g.load(text+"revision: 2\n", admin.LoadOptions{})
 
@@ -497,7 +497,7 @@ func (g generator) nameLastChild(parent, name string) string {
 	return last.Name
 }
 
-// townTransitions move every open case of the province north.
+// townTransitions has a transition for every open case of the province north.
 var townTransitions = []transition{
 	{Case: "town/late", Officer: "my", Event: "pass", Values: values{engine.KeyUnit: "land"}},
 	{Case: "town/lifted", Officer: "my", Event: "pass", Values: values{engine.KeyUnit: "land"}},

@@ -115,8 +115,8 @@ type deliveries struct{ Events, Posts []string }
 // receiver stands for the systems outside the engine, and records what they get.
 type receiver struct {
 	webhookSecret string
-	// refused is the number of the case whose posts fail. While it is set, so do the town's webhooks and all
-	// notifications of a return.
+	// refused is the number of the case whose posts fail. While it is set, the town's webhooks and all notifications of
+	// a returned case fail too.
 	refused string
 
 	mu      sync.Mutex

@@ -77,10 +77,11 @@ func (g generator) foundProvince() {
 	adopt("version: 3", "west", calendar.DateOf(2026, 11, 12))
 }
 
-// refiling opens a case for an applicant who files the same matter again and again.
+// refiling is the opening of an applicant who files the same application repeatedly.
 var refiling = engine.Opening{Procedure: "ferry-pass", Applicant: "001226000003"}
 
-// refile sends an applicant away from both wards. The last opening records the case before it as similar.
+// refile files the application three times in two wards, and withdraws it each time. The last opening records the case
+// before it as similar.
 func (g generator) refile() {
 	for _, name := range []string{"westfield/sent-away", "westbank/withdrawn", "westbank/refiled"} {
 		g.openCase(name, "kim", refiling, nil)
@@ -89,7 +90,8 @@ func (g generator) refile() {
 	}
 }
 
-// checkStandard checks that the pilot and the flood are still the only exceptions among the province's members.
+// checkStandard checks that the province's wards still deviate from its standard in only two ways: westbank pilots
+// version 2, and is closed for a flood.
 func (in *installation) checkStandard(t *testing.T) {
 	coverage, err := admin.For(in.eng.Operator()).Coverage(t.Context())
 	must(t, err)
@@ -144,7 +146,8 @@ func (in *installation) checkInferredLinks(t *testing.T) {
 	}
 }
 
-// ownReceipt derives the receipt that a case was given at its opening. Nobody can print that after a transfer.
+// ownReceipt derives the receipt code that a case was given at its opening. No public method returns that code after a
+// transfer.
 func (in *installation) ownReceipt(t *testing.T, name string) view.ReceiptCode {
 	doc := in.read(t, name)
 	ctx, call, err := core.Begin(t.Context(), core.Unwrap(in.eng.Operator()), core.Query)

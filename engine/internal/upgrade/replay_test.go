@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// replay decides every entry of a fixture's store again, and compares the history with the release's
-// seals. It returns an error for a discrepancy, a district without seals, or a missing attachment.
+// replay decides every entry of a fixture's store again, and compares the history with the release's checkpoints. It
+// returns an error for a discrepancy, a district without checkpoints, or a missing attachment.
 func (f fixture) replay(t *testing.T, s store.Store) (auditview.Audit, error) {
 	audit, err := audit.Replay(t.Context(), s, audit.Options{
 		Attachments: f.files(),

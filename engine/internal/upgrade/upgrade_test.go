@@ -33,8 +33,8 @@ const webhookURL = "https://portal.example/motcua"
 // scheduledDay is the start of 12 November 2026 in Viet Nam, when the scheduled file takes effect.
 var scheduledDay = time.Date(2026, 11, 11, 17, 0, 0, 0, time.UTC)
 
-// TestReleasedFixturesUpgradeReplayAndKeepWorking migrates each fixture, replays it against its seals, reads all that it holds, and then
-// carries on its work. The steps share one database and run in order.
+// TestReleasedFixturesUpgradeReplayAndKeepWorking migrates each fixture, replays it against its checkpoints, reads all
+// that it holds, and then carries on its work. The steps share one database and run in order.
 func TestReleasedFixturesUpgradeReplayAndKeepWorking(t *testing.T) {
 	forEachFixture(t, func(t *testing.T, f fixture) {
 		s := f.migrate(t, f.address)
@@ -148,7 +148,7 @@ func (in *installation) checkTotals(t *testing.T) {
 	const leftOut = 2
 	equal(t, "the cases in the overview", overview.Cases+overview.Total().Children, len(all.Cases)-leftOut)
 
-	// A district counts from its journals, and several from the stored totals.
+	// The overview of one district is counted from its journals, and that of several districts from the stored totals.
 	city, err := report.For(in.eng.Operator()).Overview(t.Context(), report.OverviewQuery{})
 	must(t, err)
 	for _, row := range city.Districts {
@@ -245,7 +245,8 @@ func (in *installation) checkKeyDraftAndSettings(t *testing.T) {
 	equal(t, "the language", settings.Language, i18n.EN)
 }
 
-// checkApplicant checks that the applicant still gets in by every way, and no longer gets the withdrawn certificate.
+// checkApplicant checks that the applicant's credentials still work, and that the withdrawn certificate is no longer
+// offered.
 func (in *installation) checkApplicant(t *testing.T) {
 	access, err := signin.New(in.eng, signin.Config{})
 	must(t, err)
@@ -279,8 +280,8 @@ func (in *installation) checkApplicant(t *testing.T) {
 	equal(t, "the payment", in.read(t, "town/paid").Values["fee_paid"], "15000")
 }
 
-// moveOpenCases repeats the commands that the release ran on the same data, and expects the same
-// states, holders and due dates. These commands also open the parts of the bundles.
+// moveOpenCases repeats the commands that the release ran on the same data, and expects the same states, assignees and
+// due dates. These commands also open the parts of the bundles.
 func (in *installation) moveOpenCases(t *testing.T) {
 	unmoved := map[string]bool{}
 	for name := range in.want.Cases {

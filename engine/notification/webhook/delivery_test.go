@@ -21,7 +21,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// receiver is a Sender for a virtual clock, on which posts follow each other.
+// receiver is a Sender that records posts. It has no lock, because posts are sent one at a time on a virtual clock.
 type receiver struct {
 	// answer, unless nil, fails a post by returning an error.
 	answer   func(post) error
@@ -271,7 +271,8 @@ func TestReceiverIsNotifiedOfRestoreFirst(t *testing.T) {
 		t.Errorf("the epoch is %+v, and then comes %+v", epoch, next)
 	}
 
-	// It is told once, even to a new process, and not to a later webhook. It needs no entry to follow it.
+	// A restore is posted only once, even if another process takes over, and not to a webhook that is added later. It
+	// is posted even if no entry follows it.
 	addWebhook(c)
 	c = postingCity(t, copied, r)
 	wait(c, time.Minute)

@@ -32,7 +32,7 @@ func (printer) Send(_ context.Context, url, _, _ string, body []byte) error {
 	return nil
 }
 
-// A portal is told of every entry in the borough's permits.
+// A webhook posts every journal entry of the borough's permits to a portal.
 func Example() {
 	ctx := context.Background()
 	eng := must(engine.Open(ctx, engine.Config{

@@ -208,7 +208,7 @@ func TestAmendDropsEditedTimesOfClassRemovedFromAnnex(t *testing.T) {
 	}
 }
 
-// The step "withdraw" cannot give its name to its event, which is withdraw_done.
+// The event name "withdraw" is reserved, so the event of the step "withdraw" is called withdraw_done.
 func TestAmendReportsLostNotByOfDroppedStepWithReservedName(t *testing.T) {
 	dropped := pair{key: &node{text: "withdraw"}, value: &node{}}
 	signing := &node{}

@@ -34,7 +34,7 @@ func brokenFiles(t testing.TB) ([]string, func(string) ([]byte, error)) {
 	}
 }
 
-// formatDiagnostics writes faults as a .want file has them.
+// formatDiagnostics formats diagnostics as in a .want file.
 func formatDiagnostics(diags Diagnostics) string {
 	var b strings.Builder
 	for _, f := range diags {
@@ -90,7 +90,7 @@ func TestBrokenDefinitionsGiveExpectedDiagnostics(t *testing.T) {
 		all = append(all, fmt.Sprintf("C%02d", i))
 	}
 	for _, code := range all {
-		// No check has the number 39, and C40 is asked when a procedure is locked.
+		// No check has the number 39. C40 compares a file with the published versions, so a file alone cannot cause it.
 		if !codes[code] && code != "C39" && code != "C40" {
 			t.Errorf("no broken definition for %s", code)
 		}

@@ -64,7 +64,7 @@ func TestRollForwardDefaultDependsOnZone(t *testing.T) {
 	}
 }
 
-// Each fault is named with its line, in both languages, and all at once.
+// All diagnostics are reported together, each with its line and in both languages.
 func TestCalendarReportsAllDiagnosticsWithLines(t *testing.T) {
 	for _, x := range []struct{ old, new, en, vi string }{
 		{"language: 1", "language: 2", "office.yaml:1:1 language: C01 ", "office.yaml:1:1 language: C01 "},

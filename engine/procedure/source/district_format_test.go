@@ -23,7 +23,8 @@ func TestAFormattedDistrictIsReadBack(t *testing.T) {
 	}
 }
 
-// What somebody types into a form is refused or kept. It never becomes another key.
+// Text that somebody types into a form must be either refused or kept as a value. It must never be read as another YAML
+// key.
 func FuzzFormatDistrict(f *testing.F) {
 	names := []string{
 		"Đỗ Thị My",

@@ -88,7 +88,7 @@ func TestShippedSampleDistrictsHaveNoDiagnostics(t *testing.T) {
 	}
 }
 
-// parseDistrict returns the name, positions and faults of a district file.
+// parseDistrict returns the name, positions and diagnostics of a district file.
 func parseDistrict(file string, b []byte) (string, Positions, Diagnostics) {
 	d := District(file, b)
 	return d.District, d.reader.positions, d.Diagnostics()

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// The heading of a file without errors is what reading all of it gives.
+// For a file without errors, reading only the heading must give the same values as reading the whole file.
 func FuzzReadHeading(f *testing.F) {
 	for _, name := range procedures.Names() {
 		b, _ := procedures.Load(name)

@@ -20,7 +20,7 @@ var hostile = []string{
 
 func TestHostileFilesAreRefusedQuickly(t *testing.T) {
 	testenv.NeedFull(t)
-	const limit = 10 * time.Second // of the processor; the worst file needs about one
+	const limit = 10 * time.Second // CPU time; the worst file needs about one second
 	files := map[string]string{}
 	for _, p := range hostile {
 		files[fmt.Sprintf("%q filling 256 KB", p)] = strings.Repeat(p, maxBytes/len(p))
@@ -62,8 +62,8 @@ func TestHostileFilesAreRefusedQuickly(t *testing.T) {
 	}
 }
 
-// checkDiagnostics fails unless the faults are in order, inside the file, of a known
-// code, and each is one readable line of bounded length.
+// checkDiagnostics checks that the diagnostics are in order, point inside the file and have known codes. Each must be
+// one readable line of bounded length.
 func checkDiagnostics(t *testing.T, text string, diags Diagnostics) {
 	t.Helper()
 	lines := 1 + strings.Count(text, "\n") + strings.Count(text, "\r")

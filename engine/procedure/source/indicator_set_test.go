@@ -14,7 +14,7 @@ import (
 
 const indicatorSetSchema = "indicators.schema.json"
 
-// indicatorSet reads a framework as the program does, its detectors included.
+// indicatorSet reads an indicator set as the program does, and so also checks its detectors.
 func indicatorSet(file string, b []byte) (indicator.Data, Diagnostics) {
 	d, err := IndicatorSet(file, b, func(d indicator.Data) []indicator.Diagnostic {
 		_, diags := finding.NewIndicatorSet(d)

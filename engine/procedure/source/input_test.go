@@ -62,7 +62,7 @@ states:
   done: {title: Done, outcome: done}
 `
 
-// lint returns the code and the path of each fault of a file.
+// lint returns the code and the path of each diagnostic of a file.
 func lint(file string) string {
 	_, _, diags := Procedure("p.yaml", []byte(file), nil)
 	var found []string
@@ -91,7 +91,7 @@ func TestTheKeysOfAFormAreRead(t *testing.T) {
 		t.Errorf("depth = %+v\nplot = %+v\nwant depth from -0.5 to 120, and the pattern of plot anchored as a whole", depth, plot)
 	}
 
-	// The desk can give the office's field with each move that may come before the receipt.
+	// The desk can fill in the field marked "by: office" with each transition that may come before the receipt.
 	arrived := m.State("arrived")
 	for _, transition := range []*procedure.Transition{m.Open, arrived.Transition("accept"), arrived.Transition("request_supplement")} {
 		if !slices.Contains(transition.Needs, procedure.Need{Name: "protected", Optional: true}) {

@@ -9,8 +9,8 @@ import (
 
 var yamlBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 
-// Every example of the language reference lints without an error or a warning. One that is not a whole procedure
-// belongs to a state, and is tried in the example of the long form.
+// Every example of the language reference must lint without an error or a warning. An example that is not a whole
+// procedure holds keys of a state, and is inserted into the example of the long form.
 func TestTheProceduresOfTheReferenceLintClean(t *testing.T) {
 	blocks := yamlBlock.FindAllStringSubmatch(string(readFile(t, referencePath)), -1)
 	if len(blocks) != 5 {

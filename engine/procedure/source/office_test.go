@@ -68,7 +68,8 @@ func TestAStateAtAnotherOfficeOpensOneRequest(t *testing.T) {
 		t.Errorf("the request is %+v", request)
 	}
 
-	// A stay, a move of a role and a move of everywhere remain the desk's.
+	// The other office cannot answer with a transition that stays in the state, belongs to a role, or is declared under
+	// "everywhere". Those remain with the desk.
 	want := "[surveyed refuse return_case] [{area area} {record record}] " +
 		"[{application application} {area area} {holder_name holder_name} {place place} {record record}]"
 	if got := fmt.Sprint(request.Answers, request.Returns, request.With); got != want {
@@ -106,7 +107,7 @@ func TestRunOfStepsAtOfficeDerivesRequestProcedure(t *testing.T) {
 			"did_surveyed: done",
 			"measure: officer@land; 20 of 24 working hours; 8 of 12 working hours; measure[record]→approve; " + others,
 			"recalled: cancelled",
-			// It follows the decision, and asks for what no earlier step has collected.
+			// The step "seal" follows the decision, and needs the values that no earlier step has collected.
 			"seal: clerk; rest of the total; recall→recalled; seal[area]→did_surveyed",
 		},
 		"at_archive": {

@@ -19,9 +19,9 @@ const decides = ", decides: true"
 
 var isRow = regexp.MustCompile(`^s\d$`)
 
-// earlyDocument walks every path of a machine, and describes a move that lets a result or a refusal leave without a
-// decision. It returns "" if there is none. A case that is sent back to the deciding state, or to an earlier one, needs
-// a new decision. If signer is set, the office's own refusals need that role's signature.
+// earlyDocument walks every path of a machine, and describes a transition that issues a result or a refusal before the
+// case is decided. It returns "" if there is none. A case that is sent back to the deciding state, or to an earlier
+// one, needs a new decision. If signer is set, the office's own refusals need that role's signature.
 func earlyDocument(m *procedure.Machine, deciding, signer string) string {
 	type place struct {
 		state               string
@@ -158,7 +158,7 @@ func TestTemplateGeneratesTransitionsAroundDecidingStep(t *testing.T) {
 	const outside = "signer@bo, waits_for: agency"
 	for _, x := range []struct {
 		owners []string
-		want   string // each working state with its moves, but for the one that ends a row without issuing
+		want   string // each working state with its transitions, except one that merely completes the step
 	}{
 		{[]string{"one_stop" + decides}, "s1 result ask refuse"},
 		{[]string{"one_stop", "officer" + decides}, "s1 ask; s2 result back:s1 ask refuse"},

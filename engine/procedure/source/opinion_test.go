@@ -8,8 +8,8 @@ import (
 
 const stallFile = "../../../procedures/testdata/opinion/market-stall.yaml"
 
-// Cases are pinned to derived procedures that no store keeps, so a change to the golden file would make them
-// unreadable. Never update it; give the new template a new number.
+// Open cases refer to the procedure that is derived from this template, and no store keeps a copy of it. A change to
+// the golden file would make those cases unreadable. Never update the file; give the new template a new number.
 func TestTheTemplateOfAnOpinionNeverChanges(t *testing.T) {
 	b := readFile(t, stallFile)
 	m, d, diags := Procedure(stallFile, b, nil)

@@ -50,7 +50,7 @@ func TestTheReferenceHasExactlyTheKeysOfTheParser(t *testing.T) {
 	}
 }
 
-// Each check has an example that brings it about, in a file that is sound without the change.
+// For each check, the reference gives a change to a valid file. That change must trigger the check.
 func TestReferenceExamplesTriggerTheirChecks(t *testing.T) {
 	lookup := lookupIn(shipped(t))
 	permit := example(t, "The long form")

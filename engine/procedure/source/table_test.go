@@ -30,7 +30,8 @@ func sortRole(who string) string {
 	return map[string]string{"Trưởng phòng": "head", "Chủ tịch": "signer"}[who]
 }
 
-// A table changes only what was changed in it: no rule, no wording and no comment.
+// Writing a table back to its file changes only the edited cells. All other rules, texts and comments stay as they
+// were.
 func TestTableKeepsWhatItDoesNotShow(t *testing.T) {
 	for _, file := range shortFiles(t) {
 		table := source.ReadTable(file, i18n.EN)
@@ -179,7 +180,8 @@ func TestTableSumAddsStepTimesAndComparesWithTotal(t *testing.T) {
 	}
 }
 
-// FuzzTable checks that whatever is typed into a table comes back as a table that shows it.
+// FuzzTable checks that any text typed into a table gives a file that can be read as a table again. Plain text must
+// come back unchanged.
 func FuzzTable(f *testing.F) {
 	for i, file := range shortFiles(f) {
 		f.Add(file, []string{`a: "b" #c`, "no", "{[1, 2", "at: x"}[i])

@@ -17,7 +17,6 @@ import (
 
 func init() { testenv.FixProperties(20) }
 
-// A wrapped store without a fault is a store.
 func TestFaultyStoreWithoutFaultPassesStoreSuite(t *testing.T) {
 	storetest.Run(t, func(t testing.TB, virtual bool) store.Store {
 		return storetest.NewFaulty(memory.New(memory.Config{Virtual: virtual}))
@@ -96,7 +95,7 @@ func TestPersistentFaultFailsOnlyChosenMethodUntilCleared(t *testing.T) {
 	}
 }
 
-// Every method of the port can fail: none is passed through by mistake.
+// Every method of store.Store must be able to fail, so that none is passed through by mistake.
 func TestFaultCanBeInjectedIntoEveryMethod(t *testing.T) {
 	port := reflect.TypeFor[store.Store]()
 	for i := range port.NumMethod() {

@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// A list of days off is refused, or read as days of its year that are written back the same.
+// FuzzReadClosures checks that a typed list of days off is either refused, or parsed into days of the given year that
+// survive a round trip.
 func FuzzReadClosures(f *testing.F) {
 	for _, typed := range []string{
 		"1/1 Tết", "04/02/2027 – 08/02/2027 Tết\n2.9 đến 3.9: Quốc khánh 2/9", "31/2 x", "1/1 - 31/12 x", "1/1/2028 x",

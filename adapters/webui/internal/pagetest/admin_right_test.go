@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// newDelta has a province that Lan administers, and three wards that each have a Khoa.
+// newDelta returns a fixture with the province "delta", which Lan administers, and three wards. Each ward has its own
+// administrator with the ID "khoa".
 func newDelta(t *testing.T) *fixture {
 	act := newFixtureOf(t, nil)
 	act.load(`language: 1
@@ -37,7 +38,8 @@ func TestMemberWardAdministratorCanEditOnlyStaffAndUnits(t *testing.T) {
 	}
 	act.expect(act.get("delta:lan", "/admin?district=xa-a"), http.StatusOK, "/admin/hours", "/admin/closure")
 
-	// Moving the only clerk does not move the province's binding.
+	// The province binds the role of clerk to a unit. Moving the only clerk to another unit must not change that
+	// binding.
 	const post = "/admin/officer?officer=an&unit=desk"
 	act.change(post, url.Values{"unit": {"back"}}, "Back office")
 	act.change("/admin/unit?unit=desk", url.Values{"phone": {"0238 123"}}, "0238 123")

@@ -15,7 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/backup"
 )
 
-// newAdministered has two administrators, Khoa and Lan, an auditor, another ward, and a case that Binh holds.
+// newAdministered returns a fixture with two administrators (Khoa and Lan), an auditor and a second ward. It also
+// returns the number of a case that is assigned to Binh.
 func newAdministered(t *testing.T) (act *fixture, number string) {
 	act = newFixture(t)
 	const office = `  van-phong: {title: Văn phòng | Office, officers: {khoa: {name: Mai Văn Khoa, roles: [administrator]}, lan: [administrator], oanh: [auditor]}}`
@@ -29,7 +30,7 @@ func newAdministered(t *testing.T) (act *fixture, number string) {
 
 var formInput = regexp.MustCompile(`<input type="hidden" name="([^"]+)" value="([^"]*)"|name="(confirm)" value="([^"]*)"`)
 
-// again returns a form with the hidden inputs of a page, and with its confirmation if it has one.
+// again copies the hidden inputs of a page, and its confirmation if it has one, into form. It returns form.
 func again(form url.Values, page response) url.Values {
 	for _, found := range formInput.FindAllStringSubmatch(page.text, -1) {
 		if name := found[1] + found[3]; !strings.HasPrefix(name, "was.") {
@@ -203,7 +204,8 @@ func TestConcurrentAdminChangesDoNotOverwriteEachOther(t *testing.T) {
 	act.expect(act.post("lan", address, again(form, page)), http.StatusSeeOther)
 	act.expectFile("binh: {name: Lê Thanh Bình, roles: [desk, signer, list_reader]}")
 
-	// What was typed after the preview is previewed again. A file that was downloaded before a change does not undo it.
+	// A form that was edited after its preview is previewed again. Uploading a file that was downloaded before a change
+	// does not undo that change.
 	form = url.Values{"date": {"2026-12-01"}, "reason": {"Bão"}}
 	form = again(form, act.post("lan", "/admin/closure", form))
 	form.Set("date", "2026-12-02")
@@ -288,7 +290,7 @@ func TestAWebhookIsAddedChangedAndRemoved(t *testing.T) {
 	act.expect(act.get("an", "/history"), http.StatusOK, "portal.example")
 }
 
-// The steps of a ward's year, by clicks and without scripts.
+// The test makes the changes of a ward's typical year, with JavaScript disabled.
 func TestAWardIsAdministeredInTheBrowser(t *testing.T) {
 	b := browsertest.Start(t)
 	act, number := newAdministered(t)

@@ -15,7 +15,7 @@ var permitWithDraft = strings.NewReplacer(
 	"needs: [floors]", `needs: [floors, "draft?"]`, "needs: [reason, lacks],", "needs: [reason, lacks], issues: supplement_request,",
 ).Replace(permit)
 
-// A request names a paper in free words. It is supplied like any other, and nothing else is asked for again.
+// Supplying the document must not require any other document again.
 func TestDocumentRequestedInFreeTextCanBeSupplied(t *testing.T) {
 	p := newFixtureWith(t, permitWithDraft)
 	p.expect(p.get("an", "/reception?procedure=permit"), http.StatusOK, `name="document.drawing" type="file" multiple`, `name="paper.drawing"`)

@@ -43,14 +43,15 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 		t.Error("who may not audit is shown the way there")
 	}
 
-	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), math.MaxInt64, "owner"); n != 1 || err != nil { // without any entry for it
+	// erase without a journal entry, which the audit must detect
+	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), math.MaxInt64, "owner"); n != 1 || err != nil {
 		t.Fatalf("Erase = %d, %v; want 1", n, err)
 	}
 	p.expect(p.audit("an", "/audit"), 200, `<b class="danger">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
 	p.expect(p.get("an", "/audit"), 200, "CHƯA XÁC MINH", "Số hồ sơ đã tính: 2; không tính được: 0.")
 }
 
-// Every page names the lost hours for a week, and the audit page for good.
+// Every page shows the lost period for a week after the restore. The audit page shows it permanently.
 func TestPagesReportPeriodLostInRestore(t *testing.T) {
 	p := newFixture(t)
 	if _, err := backup.BeginEpoch(t.Context(), p.Engine, "xa-a"); err != nil {

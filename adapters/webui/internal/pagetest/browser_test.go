@@ -33,8 +33,8 @@ func browse(t testing.TB, page string, flags ...string) string {
 	return string(out)
 }
 
-// browse starts a browser, and returns it with the address of the web UI. Its user is the officer that user names at
-// each request.
+// browse starts a browser, and returns it with the address of the web UI. Each request is made as the officer in *user,
+// so a test can switch officers by changing that variable.
 func (act *fixture) browse(user *string) (*browsertest.Browser, string) {
 	b := browsertest.Start(act.t)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

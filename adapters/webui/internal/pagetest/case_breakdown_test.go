@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// The desk is allowed the 23 hours until Wednesday's close. An has the case for 32 of them, until Friday at 09:00, and
-// Bình for four. So the step is 13 hours over: nine are An's, and four the unit's.
+// The desk's time budget is the 23 working hours until Wednesday's close. An has the case for 32 hours, until Friday at
+// 09:00, and Bình for four. So the overrun is 13 hours: nine are An's, and four the unit's.
 func TestTimeBreakdownShowsOverrunOfStepSharedByTwoOfficers(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")

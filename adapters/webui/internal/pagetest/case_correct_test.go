@@ -51,7 +51,7 @@ func TestValueIsCorrectedAfterAPreview(t *testing.T) {
 	p.expect(page, http.StatusOK, "<dd>Trần Thị Nở<small>Trước là Trần Thị Nỡ. Lê Thị Bình sửa 16/11.</small>", "<q>Gõ nhầm dấu</q>")
 }
 
-// The preview of a paper does not depend on its files, so it is replaced in one step.
+// Replacing a document needs no preview, because a preview would not depend on the files.
 func TestAttachmentIsReplacedInOneStep(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
@@ -89,7 +89,7 @@ func TestHeadConfirmsAVoid(t *testing.T) {
 	}
 }
 
-// A case that was ended by mistake is on no desk. The request to reopen it is on the head's.
+// An ended case is on nobody's worklist, but the request to reopen it must appear on the head's.
 func TestEndedCaseIsReopened(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
@@ -100,7 +100,7 @@ func TestEndedCaseIsReopened(t *testing.T) {
 	p.expect(p.press("an", p.get("an", "/cases/"+number), number, engine.Confirm, nil), http.StatusOK, "<b>Kiểm tra")
 }
 
-// The desk enters a dossier that it took on paper, and the head is asked to confirm the earlier due.
+// The desk enters an application that it received on paper earlier. The head is asked to confirm the earlier due date.
 func TestCaseReceivedOnPaperDuringOutageCanBeBackdated(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "starts: [sign], ", "", 1))
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 1)))

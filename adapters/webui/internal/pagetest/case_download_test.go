@@ -97,7 +97,8 @@ func TestNewBusinessesAreDownloadedAndFoundByName(t *testing.T) {
 	}
 }
 
-// unsubmitted is what stands between the number and the applicant of a permit that was filed on 16 November.
+// unsubmitted is the text of the cells between the number and the applicant, for a permit that was filed on 16 November
+// and has not been submitted.
 const unsubmitted = "|16/11/2026||Kiểm tra, trình ký|"
 
 func TestDownloadMarksHiddenAndErasedValues(t *testing.T) {

@@ -27,7 +27,7 @@ func (act *fixture) listed(officer, address string) (names []string) {
 	return names
 }
 
-// linkTo returns the target of the link on a page whose attributes or text go on as given.
+// linkTo returns the target of the first link on a page that has the text rest in or directly after its opening tag.
 func (act *fixture) linkTo(officer, address, rest string) string {
 	act.t.Helper()
 	link := regexp.MustCompile(`<a href="([^"]*)"[^>]*` + regexp.QuoteMeta(rest))
@@ -128,7 +128,7 @@ func TestCaseListDescribesActiveFilters(t *testing.T) {
 		t.Errorf("%d rows say whose time it was in:\n%s", got, page.text)
 	}
 
-	// Nở's case has the finding overdue, which no other list states.
+	// Nở's case has an "overdue" finding, which only the list of findings shows.
 	const finding = "<small><b>"
 	p.expect(p.get("chi", "/cases?found_in=2026&family=delay&unanswered"), http.StatusOK, finding)
 	if strings.Contains(page.Body.String(), finding) {

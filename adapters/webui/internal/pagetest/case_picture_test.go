@@ -13,10 +13,10 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// hoursOn returns the time some hours after Monday at 09:00.
+// hoursOn returns the time n hours after Monday at 09:00.
 func hoursOn(n int) time.Time { return monday.Add(time.Duration(n) * time.Hour) }
 
-// moveAt makes a move some hours after Monday at 09:00.
+// moveAt makes a transition at the given number of hours after Monday at 09:00.
 func (act *fixture) moveAt(hours int, number, officer, event string) {
 	act.t.Helper()
 	act.check(act.Advance(act.t.Context(), hoursOn(hours)))
@@ -49,7 +49,7 @@ func (act *fixture) expectPath(hours int, number string, want ...string) view.Ti
 	return c.Timeline
 }
 
-// A claim begins no bar, and a wait or a suspension is charged to nobody.
+// Claiming a case does not begin a new bar. A wait or a suspension is charged to nobody.
 func TestTimelineBarsFollowAssignee(t *testing.T) {
 	const suspend = "everywhere:\n  suspend: {title: Dừng | Suspend, by: desk, suspends: Chờ tòa | Until the court rules}\n"
 	act := newFixtureWith(t, strings.Replace(permit, "everywhere:\n", suspend, 1))
@@ -70,9 +70,9 @@ func TestTimelineBarsFollowAssignee(t *testing.T) {
 	}
 }
 
-// The leaders are allowed their first visit's limit, from Monday at 10:00 to Tuesday's close: 14 hours. They used two
-// on Monday, so their time runs out on Wednesday at 14:00. In all they use 42 hours, because 24 November is a holiday.
-// Chi held the case in every visit, so she answers for all 28 hours over.
+// The leaders' time budget is the limit of their first state visit, from Monday at 10:00 to Tuesday's close: 14 hours.
+// They used two on Monday, so their time runs out on Wednesday at 14:00. In all they use 42 hours, because 24 November
+// is a holiday. Chi was the assignee in every visit, so the whole overrun of 28 hours is hers.
 func TestTimelineShowsLoopAndWhoCausedDelay(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")

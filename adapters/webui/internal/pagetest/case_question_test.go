@@ -42,7 +42,7 @@ func (act *fixture) browseWithDownloads(user *string) (*browsertest.Browser, str
 	return browsertest.Start(act.t), server.URL
 }
 
-// The move also issues an apology, which has to state its reason.
+// The transition also issues an apology to the applicant, which quotes the reason.
 func TestTheFormSaysIfTheApplicantReadsTheQuestion(t *testing.T) {
 	act := newShippedProvince(t)
 	act.adoptShipped(provinceAdministrator, "death-registration", nil)

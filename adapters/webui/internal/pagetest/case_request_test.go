@@ -55,7 +55,7 @@ func TestOfficerCanSendExtendAndRecallOpinionRequest(t *testing.T) {
 	act.press("an", act.get("an", address+"?do="+engine.RecallRequest), number, engine.RecallRequest, given)
 	act.expectNone(act.get("binh", address), "Gia hạn</a>", "Thu hồi</a>")
 
-	// The picture does not call the recalled opinion finished.
+	// The timeline must not show the recalled request as finished.
 	act.check(act.Advance(t.Context(), hoursOn(2)))
 	page := act.get("binh", address)
 	act.expect(page, http.StatusOK, "Đã thu hồi")

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The desk is allowed 23 hours, and Bình has had the case for 32. Chi, who heads the unit above, excuses the nine that
-// are over, and then thinks better of it.
+// The desk's time budget is 23 hours, and Bình has had the case for 32. Chi, who heads the unit above, excuses the
+// overrun of nine hours, and then revokes that ruling.
 func TestHeadCanExcuseOverrunFromTimeBreakdownRow(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1))
@@ -68,8 +68,8 @@ func TestHeadCanExcuseOverrunFromTimeBreakdownRow(t *testing.T) {
 	act.expectNone(page, "Các kết luận đang có hiệu lực")
 }
 
-// Nobody holds the case in either visit to the desk, and the leaders have it in between. A period from the first visit
-// to the second would excuse their hour too, so the form begins with the longer visit.
+// The case visits the desk twice, without an assigned officer, and is with the leaders in between. A ruling that
+// spanned both visits would excuse the leaders' hour too, so the form proposes only the longer visit.
 func TestRulingFormExcludesStepsBetweenStateVisitsOfRow(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1))

@@ -90,8 +90,8 @@ func newFixtureWithCity(t *testing.T) *fixture {
 	return p
 }
 
-// However the page of a case without relatives is addressed, and whatever it has open, it reads
-// the row, the journal and the private values once each.
+// The page of a case without a parent or children reads the row, the journal and the private values once each. That
+// holds for any form of its address, and with any section open.
 func TestCasePageReadsItsCaseOnce(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
@@ -128,8 +128,8 @@ func TestCasePageShowsPersonalValuesOnlyToReaders(t *testing.T) {
 	}
 }
 
-// One button is filled and none stands beside it. The other moves are folded, the gravest last,
-// and impossible ones are not shown.
+// The page has a single primary button. The other transitions are collapsed, with the most serious last. Impossible
+// transitions are not shown.
 func TestCasePageHighlightsMainTransitionAndCollapsesOthers(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
@@ -199,7 +199,6 @@ func TestImpossibleCommandsAreRefused(t *testing.T) {
 	}
 }
 
-// Whoever has no work list still lands on a page that leads on.
 func TestUserWithoutWorklistGetsUsefulHomePage(t *testing.T) {
 	p := newFixtureWithCity(t)
 	p.expect(p.get(cityAdministrator, "/"), http.StatusOK, "Vị trí công tác này không xử lý hồ sơ", `<a class="act" href="/procedures">`)
@@ -209,7 +208,6 @@ func TestUserWithoutWorklistGetsUsefulHomePage(t *testing.T) {
 	p.expect(p.get("nobody", "/"), http.StatusForbidden, "Không có quyền")
 }
 
-// The desk has no button that the engine would refuse.
 func TestDeskOffersOnlyPossibleTransitions(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "      ask: {", "      hurry: {title: Trình gấp | Hurry, at_most: 1, to: sign}\n      ask: {", 1))
 	number := p.fileCase("Trần Thị Nở")
@@ -279,7 +277,6 @@ func TestCounterListsWhomToCall(t *testing.T) {
 	p.expect(desk, http.StatusOK, "16/11, Nguyễn Văn An: Đã gọi cho người nộp")
 }
 
-// The count of a limit in hours is shown to the minute, without the calendar's version.
 func TestCasePageShowsHourlyLimitCalculationToTheMinute(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "within: 2 working days", "within: 2 working hours", 1))
 	p.check(p.Advance(t.Context(), monday.Add(1234567*time.Microsecond)))
@@ -290,8 +287,8 @@ func TestCasePageShowsHourlyLimitCalculationToTheMinute(t *testing.T) {
 	}
 }
 
-// The replay is for all who see the case, its audit and hash for those who may audit. It reaches
-// the entries that have fallen due but are not written yet.
+// Anybody who can see a case can replay it, but only auditors see the audit result and the hash. The replay includes
+// entries that are due but not yet written.
 func TestReplayShowsAuditResultOnlyToAuditors(t *testing.T) {
 	p := newFixtureWithCity(t)
 	number := p.fileCase("Trần Thị Nở")
@@ -302,11 +299,12 @@ func TestReplayShowsAuditResultOnlyToAuditors(t *testing.T) {
 	if strings.Contains(page.text, "Đã kiểm tra lại") || strings.Contains(page.text, "Mã băm") {
 		t.Error("an officer who may not audit is shown the audit")
 	}
-	p.check(p.store.Advance(t.Context(), monday.AddDate(0, 0, 3))) // only the clock: nothing is settled
+	// advance only the clock, so that no entry is written
+	p.check(p.store.Advance(t.Context(), monday.AddDate(0, 0, 3)))
 	p.expect(p.get("binh", address+"99"), http.StatusOK, "<b>Chậm bước</b>")
 }
 
-// BenchmarkCase is the page of an open case that was sent back four times.
+// BenchmarkCase measures the page of an open case that was sent back four times.
 func BenchmarkCase(b *testing.B) {
 	p := newFixture(b)
 	number := p.fileCase("Trần Thị Nở")
@@ -319,7 +317,7 @@ func BenchmarkCase(b *testing.B) {
 	p.benchmark(b, "an", "/cases/"+number)
 }
 
-// BenchmarkSampleCase is the page of a new case in a ward that runs all shipped procedures.
+// BenchmarkSampleCase measures the page of a new case in a ward that runs all shipped procedures.
 func BenchmarkSampleCase(b *testing.B) {
 	p := newSampleWard(b)
 	id := p.fileAs("em", "birth-registration", "Trần Thị Nở")

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// postedLicence has a posting that an officer ends, which only the long form can say.
+// postedLicence is a procedure with a public posting that an officer must end. The short form cannot express that.
 const postedLicence = `language: 1
 procedure: permit
 version: 1
@@ -45,7 +45,7 @@ func newPosting(t *testing.T, text string) (act *fixture, number string) {
 	return act, opened.Number
 }
 
-// A posting offers no button while it runs. Afterwards it is the holder's work, and nobody is late.
+// The page has no button while the posting runs. Afterwards the case is the assignee's work, and nobody is late.
 func TestPublicPostingStepShowsWhenItCanBeEnded(t *testing.T) {
 	act, number := newPosting(t, postedLicence)
 	listed := func() view.ListedCase {
@@ -92,7 +92,6 @@ func TestShortFormPublicPostingEndsAutomatically(t *testing.T) {
 	act.expectNone(page, "chờ đến ngày", `class="warning"`, `class="danger"`)
 }
 
-// A case shows when its result became ready and when it actually ended.
 func TestCasePageShowsResultReadyTimeSeparatelyFromEndTime(t *testing.T) {
 	text := strings.NewReplacer("stops: [done]", "stops: [collect]", "Ký | Sign, to: done", "Ký | Sign, to: payment", "  done: {", `  payment:
     owner: desk

@@ -52,8 +52,8 @@ func TestApplicantPageStoreCallsDoNotGrowWithCaseCount(t *testing.T) {
 	})
 }
 
-// compareVisits requests every route in both wards as each visitor. Every route must answer one of them, because the
-// cost of a refusal proves nothing.
+// compareVisits requests every route in both wards as each visitor. Every route must succeed for at least one visitor,
+// because the cost of a refusal proves nothing.
 func compareVisits(t *testing.T, small, large *applicantsWard, compare func(where string, want, got visit)) {
 	t.Helper()
 	for _, route := range small.applicantsRoutes() {
@@ -86,12 +86,13 @@ type applicantsWard struct {
 	visitors []visitor
 }
 
-// visitor is one of the ways in which an applicant is known.
+// visitor is an applicant, identified in one of three ways: by a portal's login, by a login of the public pages, or by
+// a receipt.
 type visitor struct {
 	name   string
 	header http.Header
 	login  string         // who is signed in to the public pages, or ""
-	own    applicant.Case // it has a paper, and an ask with an action
+	own    applicant.Case // has a paper, and a request that the applicant can answer
 }
 
 type loginKey struct{}
@@ -102,8 +103,8 @@ func loginOf(ctx context.Context) (string, bool) {
 	return id, id != ""
 }
 
-// newWardWithApplicants returns a ward on 17 December 2026 that has served other people in some months. Each login has
-// a number of cases, of five kinds in equal shares.
+// newWardWithApplicants returns a ward on 17 December 2026, with a history of other people's cases in the given months.
+// Each login has the given number of cases, of five kinds in equal shares.
 func newWardWithApplicants(t *testing.T, cases int, months ...time.Month) *applicantsWard {
 	ward := strings.Replace(auditedWard, "roles: {auditor", `roles: {police: ["cong-an:truc-ban"], auditor`, 1)
 	w := &applicantsWard{costWard: newCostWard(t, onlinePermit, policeFile, ward+"apply_online: true\n")}
@@ -158,7 +159,8 @@ func (w *applicantsWard) fileOnline(login *applicant.Client, cases, firstDay int
 	return last
 }
 
-// headerOfReceipt returns a header that shows the receipt of a case both to the API and to the public pages.
+// headerOfReceipt returns HTTP headers that authenticate with the receipt of a case, both to the API and to the public
+// pages.
 func (w *applicantsWard) headerOfReceipt(c applicant.Case) http.Header {
 	query := url.Values{"number": {c.Number}, "letters": {c.Code}}.Encode()
 	lookup := httptest.NewRequestWithContext(w.t.Context(), http.MethodGet, "http://localhost/lookup?"+query, nil)

@@ -33,11 +33,11 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// unmeteredRoutes are exempt. The exports and the feed stream the history. A seal reads the last block of up to 4,096
-// entries, which is longer than either history here.
+// unmeteredRoutes are exempt from the test of rows read. The exports and the feed stream the history. A checkpoint
+// reads the last block of up to 4,096 entries, which is longer than either history here.
 var unmeteredRoutes = []string{"/audit/export/{as}", "/api/v1/feed", "/api/v1/districts/{district}/checkpoint"}
 
-// costQueries are the queries that routes need, or that make them do other work.
+// costQueries lists, by route, the query strings that the route requires or that make it do different work.
 var costQueries = map[string][]string{
 	"/api/v1/cases":              {"limit=20", "open=true", "overdue=true", "sample=2&seed=a&opened_from=2026-12-01"},
 	"/api/v1/find":               {"text=Newcomer"},
@@ -62,18 +62,19 @@ var costQueries = map[string][]string{
 	"/register":                  {"", "on=2026-11"},
 }
 
-// refusedRoutes need something that the ward of the test lacks. Every other route must answer somebody, because the
-// cost of a refusal proves nothing.
+// refusedRoutes need something that the test's ward lacks. Every other route must succeed for at least one officer,
+// because the cost of a refusal proves nothing.
 var refusedRoutes = []string{
 	"/demo", "/docs", "/docs/{name...}", "/setup", "/trust", "/trust/motcua.crt", "/resume/{token}",
 	"/decision", "/admin/members", "/admin/members.xlsx", "/admin/storm",
 }
 
-// Law 9: every GET route of the API and the web UI reads as many rows after four quarters as after the last two of them.
-// One quarter would not do, because the 13 weeks that lead up to November begin in the quarter before.
+// Law 9: every GET route of the API and the web UI reads as many rows in a ward with four quarters of history as in a
+// ward with only the last two. One quarter would not do, because the 13 weeks that lead up to November begin in the
+// quarter before.
 //
-// Both tests of cost stop the machine's time. The engine reads the names of officers again after some seconds, which
-// would otherwise be counted in a request of one ward and not of the other.
+// Both cost tests run under synctest, which stops real time. The engine reloads the names of officers after some
+// seconds, and that read would otherwise be counted in one ward but not in the other.
 func TestRowsReadPerRequestDoNotGrowWithHistory(t *testing.T) {
 	testenv.NeedFull(t)
 	synctest.Test(t, compareHistories)
@@ -108,8 +109,9 @@ func compareHistories(t *testing.T) {
 // streamingRoutes yield the whole history, and so may call the store more often as it grows. The feed never ends.
 var streamingRoutes = []string{"/audit/export/{as}", "/api/v1/feed"}
 
-// pageQueries replace those of costQueries where calls are counted. They add the past. Their samples draw every case,
-// because a small one would draw cases with children in one ward and not in the other.
+// pageQueries overrides costQueries in the test that counts store calls. It adds queries about an earlier time. Its
+// samples are large enough to include every case, because a small sample could have cases with children in one ward and
+// not in the other.
 var pageQueries = map[string][]string{
 	"/{$}": {"", "tab=waiting"},
 	"/api/v1/cases": {
@@ -126,8 +128,8 @@ var pageQueries = map[string][]string{
 	"/audit/sample":    {"sample=50&seed=a"},
 }
 
-// Law 9: no GET route of the API or the web UI calls the store for each case that it shows or counts.
-// In the everyday run, each route is requested with its first query, and at the last stage only.
+// Law 9: no GET route of the API or the web UI calls the store once for each case that it shows or counts. Unless
+// testenv.Full is set, each route is requested only with its first query, and only at the last stage.
 func TestStoreCallsPerPageDoNotGrowWithCaseCount(t *testing.T) { synctest.Test(t, compareFewAndMany) }
 
 func compareFewAndMany(t *testing.T) {
@@ -209,7 +211,7 @@ func queriesOf(route string, tables ...map[string][]string) []string {
 	return []string{""}
 }
 
-// firstUnlessFull returns what a sweep covers: all the items, or in the everyday run only the first.
+// firstUnlessFull returns all items if testenv.Full is set, and otherwise only the first.
 func firstUnlessFull[T any](items []T) []T {
 	if !testenv.Full {
 		return items[:1]
@@ -230,8 +232,8 @@ type costWard struct {
 	consulting []string // the cases that have children
 }
 
-// newCostWard loads district files in November 2025. The officers are a clerk, a leader, and an auditor who also
-// administers the ward.
+// newCostWard returns a costWard with the given district files, loaded in November 2025. Its requests are made by a
+// clerk, a leader, and an auditor who also administers the ward.
 func newCostWard(t *testing.T, permitText string, districts ...string) *costWard {
 	w := &costWard{
 		meter:    &meteredStore{Store: memory.New(memory.Config{Virtual: true})},
@@ -350,9 +352,9 @@ roles: {auditor: [truc-ban]}
 procedures: {}
 `
 
-// newWardWithCases returns a ward on 17 December 2026 with a number of cases, of five kinds in equal shares, and their
-// children. The scheduler has not seen the moves of that month. An officer of the police makes requests too, because
-// the parents of that district's cases are elsewhere.
+// newWardWithCases returns a ward on 17 December 2026 with the given number of cases, of five kinds in equal shares,
+// and their children. The scheduler has not yet processed December's transitions. A police officer makes requests too,
+// because the parents of the police's cases are in another district.
 func newWardWithCases(t *testing.T, cases int) *costWard {
 	ward := strings.Replace(auditedWard, "roles: {auditor", `roles: {police: ["cong-an:truc-ban"], auditor`, 1)
 	w := newCostWard(t, consultingPermit, policeFile, ward)
@@ -362,8 +364,8 @@ func newWardWithCases(t *testing.T, cases int) *costWard {
 	w.check(err)
 	w.check(w.RunOnce(t.Context()))
 
-	// file opens one share of the cases, and makes the same moves in each. The applicants differ, because an opening
-	// reads the journals of its similar cases.
+	// file opens a fifth of the cases, and makes the same transitions in each. The applicants differ, because opening a
+	// case reads the journals of similar cases.
 	filed := 0
 	file := func(transitions ...string) (numbers []string) {
 		for range cases / 5 {
@@ -380,8 +382,8 @@ func newWardWithCases(t *testing.T, cases int) *costWard {
 	w.lastCase = w.consulting[0]                                                        // it has a document and a receipt
 	w.adoptSecondVersion(consultingPermit)
 
-	// The desk overruns its step in these. Otherwise it would have the 20 faultless steps that earn praise in the larger
-	// ward only, and an overview reads the findings of its period, once, before it praises a unit.
+	// Make the desk overrun its step in these cases. Otherwise only the larger ward would reach the 20 punctual steps
+	// that earn a unit praise, and an overview makes an extra read of the period's findings before it praises a unit.
 	w.setClock(december(4))
 	for _, number := range signedLate {
 		w.moveAll(number, "submit")
@@ -410,7 +412,7 @@ func (w *costWard) answerRequests() {
 // setClock advances only the clock, so no timer fires and no summary is written.
 func (w *costWard) setClock(to time.Time) { w.check(w.meter.Advance(w.t.Context(), to)) }
 
-// moveAll makes moves in a case, each as the officer who may.
+// moveAll makes the given transitions in a case, each as an officer who is allowed to.
 func (w *costWard) moveAll(number string, events ...string) {
 	for _, event := range events {
 		officer := "an"
@@ -485,7 +487,7 @@ func (w *costWard) apiRoutes() (paths []string) {
 	return paths
 }
 
-// cost fills in the wildcards of an address, requests it, and returns how many rows that has read.
+// cost fills in the wildcards of an address and requests it. It returns the number of rows read, and the HTTP status.
 func (w *costWard) cost(officer, address string) (rows int64, status int) {
 	address = strings.NewReplacer(
 		"{$}", "", "{district}", "xa-a", "{case}", w.lastCase, "{procedure}", "permit", "documents/{name}", "documents/drawing",

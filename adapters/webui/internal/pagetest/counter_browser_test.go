@@ -17,7 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// fileMaritalStatus opens an application in the sample ward, and makes moves on it that are given as "officer event".
+// fileMaritalStatus opens an application in the sample ward, and makes the given transitions. Each has the form
+// "officer event".
 func (act *fixture) fileMaritalStatus(actor, applicant string, transitions ...string) string {
 	act.t.Helper()
 	ctx, ward := act.t.Context(), act.in("phuong-hoan-kiem")

@@ -62,7 +62,8 @@ func TestInboxActionsPreserveTypedInput(t *testing.T) {
 	expect(`document.querySelector("[name='value.phone']").value`, "0900 000 713")
 	expect(`document.querySelector("[type=file]").files[0].name`, "scan.pdf")
 
-	// A link warns. The test stops its navigation, because it could not answer the dialogue.
+	// Following a link warns of unsaved input. The test cancels the navigation, because it cannot answer the browser's
+	// dialogue.
 	b.Eval(`addEventListener("click", (e) => e.preventDefault(), { once: true })`)
 	b.Click("Add details")
 	expect(`dispatchEvent(new Event("beforeunload", { cancelable: true }))`, "false")
@@ -82,7 +83,7 @@ func TestLogbookListsACaseOnTheDayOfItsReceipt(t *testing.T) {
 	})
 	act.check(err)
 
-	// The earlier receipt counts only once the head has confirmed it.
+	// The earlier time of receipt counts only once the head has confirmed it.
 	act.expect(act.get("binh", "/register"), http.StatusOK, opened.Number)
 	act.press("an", act.get("an", "/cases/"+opened.Number), opened.Number, engine.Confirm, nil)
 	act.expect(act.get("binh", "/register?on=2026-11-16"), http.StatusOK, opened.Number)

@@ -16,7 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-// The table of a receiving desk's rights. Every route must be in one of these lists.
+// These lists classify the routes by what they show to a desk that receives applications for another district. Every
+// route must be in one of them.
 var (
 	// routesForTakenIn show the cases that the desk took in for another district.
 	routesForTakenIn = []string{
@@ -101,8 +102,8 @@ func (act *fixture) takeIn(actor, owner string) string {
 // freshIDs matches the ids that a page makes up for its forms.
 var freshIDs = regexp.MustCompile(`name="id" value="[^"]*"`)
 
-// visit requests a route with every parameter that could name the ward xa-a, an officer or a case. It returns the
-// whole answer without ref.
+// visit requests a route with every parameter that could name a district, an officer or the case ref. It returns the
+// whole response with ref masked, so that responses about different cases can be compared.
 func (act *fixture) visit(user, pattern, district, ref string) string {
 	method, path, hasMethod := strings.Cut(pattern, " ")
 	if !hasMethod {
@@ -187,7 +188,8 @@ func TestEveryPageEnforcesRightsOfReceivingDesk(t *testing.T) {
 		}
 	}
 
-	// The walk must notice each kind of leak, which an officer of the district itself plays here.
+	// Check that walk detects each kind of leak. An officer of the district itself sees everything, which simulates the
+	// leaks.
 	withoutLogbook := slices.DeleteFunc(slices.Clone(routesForTakenIn), func(route string) bool { return route == "GET /register" })
 	diags := strings.Join(walk("an", true, withoutLogbook), "\n")
 	for _, kind := range []string{"shows Zhidden", "shows Served", "from a missing case"} {
@@ -199,7 +201,7 @@ func TestEveryPageEnforcesRightsOfReceivingDesk(t *testing.T) {
 
 func TestDeskReceivesForAnotherWard(t *testing.T) {
 	act := newReceivingWards(t)
-	act.takeIn("an", "Đỗ Minh") // of which no warning may tell
+	act.takeIn("an", "Đỗ Minh") // no warning may reveal this case to the other ward
 	page := act.get("near:binh", "/reception")
 	act.expect(page, http.StatusOK, "Nơi giải quyết", `<option value="xa-a">Xã xa-a`)
 	act.expect(act.get("near:binh", "/reception?procedure="), http.StatusOK, `<a href="/reception?district=xa-a&procedure=`)

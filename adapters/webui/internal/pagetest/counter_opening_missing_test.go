@@ -23,7 +23,8 @@ func TestTheCounterRecordsAnIncompleteApplication(t *testing.T) {
 	form.Del("paper.land_title")
 	form.Del("paper.drawings")
 
-	// The one reason of an opening cannot serve both the request and an earlier receipt.
+	// The form has a single reason, which cannot explain both a request for a supplement and an earlier time of
+	// receipt.
 	form.Set("received", "2026-01-05T09:00")
 	c.expect(c.post("em", "/reception", form), http.StatusUnprocessableEntity, "yêu cầu bổ sung trước")
 	form.Del("received")

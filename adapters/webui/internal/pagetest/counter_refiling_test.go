@@ -36,7 +36,7 @@ func withdrawAndEnterAgain(t *testing.T, answer string) *fixture {
 	return act
 }
 
-// refilingsInAuditCopy returns the lines of the check refiling that an auditor gets from an audit copy.
+// refilingsInAuditCopy makes an audit copy of the database, audits it, and returns the findings of CheckRefiling.
 func (act *fixture) refilingsInAuditCopy() []auditview.AuditFinding {
 	act.t.Helper()
 	ctx := act.t.Context()

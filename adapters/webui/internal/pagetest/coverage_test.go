@@ -26,7 +26,8 @@ units:
   vh: {officers: {vh: [officer], tv: [head]}}
 `
 
-// newStandardProvince has a standard that binds no division yet, some wards, and a land office without a signer.
+// newStandardProvince returns a province with the given number of wards and a land office without a signer. The
+// province's standard does not bind any division yet.
 func newStandardProvince(t *testing.T, wards int) *fixture {
 	p := newFixtureOf(t, nil)
 	p.load(`language: 1

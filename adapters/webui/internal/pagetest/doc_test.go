@@ -1,3 +1,3 @@
-// Package pagetest tests the pages of package webui through its handler, as a browser uses them. It has only tests,
-// which lie together because most of them visit the pages of several areas.
+// Package pagetest tests the pages of package webui through its HTTP handler, as a browser uses them. The tests share
+// one package because most of them visit pages from several areas.
 package pagetest

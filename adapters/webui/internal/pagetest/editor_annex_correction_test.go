@@ -29,8 +29,8 @@ func openAnnex(p *fixture, replacements ...string) *annexSession {
 	return &annexSession{fixture: p, page: p.post("an", annexURL, url.Values{"pasted": {pasted}})}
 }
 
-// press fills inputs and presses a button, which are pairs of names and values. The page must have them all. Of two
-// inputs with one name it fills the first, which is that of a question.
+// press fills in inputs and presses a button. The fields are pairs of a name and a value, and the page must have all
+// those names. If two inputs have the same name, press fills in the first, which belongs to a question.
 func (s *annexSession) press(fields ...string) {
 	s.t.Helper()
 	form := annexForm(s.page)
@@ -73,7 +73,8 @@ func TestAnnexQuestionsAreAnsweredByTheirControls(t *testing.T) {
 	s.press("cell.8.3", "2 ngày", "confirm", "8")
 	s.expectFile(`within: "2 ngày"`)
 
-	// A note becomes a wait, which no step at the desk ends, and then a wait for a date, which is no posting.
+	// Turn a note into a wait, and then into a wait for a date. Each change raises a new question: no step at the desk
+	// ends the first wait, and the second is not a public posting.
 	s = openAnnex(p, "B3;", "Lấy ý kiến khu dân cư\nB3;")
 	s.expectOpen("9")
 	s.press("kind.9", "wait", "confirm", "9")

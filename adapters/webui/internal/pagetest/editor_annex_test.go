@@ -20,8 +20,8 @@ import (
 
 const annexURL = "/editor/annex"
 
-// landAnnex raises four questions: about its second column of times, the actor of lines 4 and 13, the step of line 5
-// that names nobody, and the total of line 16, whose steps take only 4 days.
+// landAnnex raises four questions. They concern its second column of times, the actor of lines 4 and 13, the step
+// without an actor in line 5, and the total of line 16, whose steps take only 4 days.
 const landAnnex = `1. Cấp đổi Giấy chứng nhận
 TT;Nội dung công việc;Trách nhiệm;Thời gian;Thời hạn ở miền núi
 B1;Tiếp nhận;Bộ phận Một cửa;1 ngày;1 ngày
@@ -270,7 +270,7 @@ func TestAnnexPublishingRequiresAnswersDecisionAndPermission(t *testing.T) {
 	}
 }
 
-// An office counts as bound before any procedure in force uses it.
+// An office counts as bound as soon as a district binds it to a unit, even if no procedure in force uses it yet.
 func TestAnnexPageNamesOfficeThatNoDistrictHasBound(t *testing.T) {
 	const unbound = "Chưa địa phương nào gắn"
 	p := newProvince(t, 1)
@@ -286,7 +286,7 @@ func TestAnnexPageNamesOfficeThatNoDistrictHasBound(t *testing.T) {
 	}
 }
 
-// Every table of an annex is accounted for, and a refused annex keeps its text.
+// Every table of an annex is either imported or reported as left out. The form keeps the text of a refused annex.
 func TestAnnexAccountsForEveryTable(t *testing.T) {
 	testenv.NeedFull(t)
 	p := newFixture(t)

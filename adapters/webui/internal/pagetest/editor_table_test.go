@@ -53,7 +53,7 @@ func sent(on response, field string) url.Values {
 	return nil
 }
 
-// The table and the file are two views of one draft. Neither loses a mistake, or what the other shows.
+// Switching between the two views must preserve every edit, even an invalid one.
 func TestEditorTableAndFileViewsEditSameDraft(t *testing.T) {
 	p := newFixture(t)
 	imported := p.confirmAll("an", p.post("an", "/editor/annex", url.Values{"pasted": {treeAnnex}}))
@@ -97,7 +97,7 @@ func TestEditorTableAndFileViewsEditSameDraft(t *testing.T) {
 	p.expect(p.post("an", "/editor", url.Values{"text": {permit}, "cell.title": {"x"}}), http.StatusUnprocessableEntity)
 }
 
-// committeeFile is decided by its fourth step, but marks the second.
+// committeeFile is a procedure that marks its second step as the deciding one, although the fourth step should be.
 const committeeFile = `language: 1
 procedure: ben-khach
 version: 1

@@ -46,7 +46,7 @@ func (act *fixture) submit(officer, address string, form url.Values) response {
 	return act.get(officer, got.Header().Get("Location"))
 }
 
-// Linter faults link to their lines, and a copy becomes the next version.
+// The test also checks that a copy of a published procedure gets the next version number.
 func TestEditorLinksLinterDiagnosticsToTheirLines(t *testing.T) {
 	p := newFixture(t)
 	p.expect(p.get("an", "/editor"), 200, "procedure: thu-tuc-moi", "Tên thủ tục, dự thảo phiên bản 1")
@@ -112,7 +112,8 @@ func TestTrialRunOfDraftLeavesWardDataUnchanged(t *testing.T) {
 	asked := walk(page, url.Values{"do": {"ask"}}, `name="lacks" value="drawing"`)
 	asked = walk(asked, url.Values{"sure": {"ask"}, "lacks": {"drawing"}, "value.reason": {"Thiếu mặt cắt"}}, "chờ người nộp", "thiếu: Bản vẽ")
 	walk(asked, url.Values{"do": {"bring"}}, `name="document.drawing" value="1" checked`)
-	// Choosing another actor sends an open form without a button, which makes no move even if it has no fields.
+	// Choosing another actor submits the open form without a button. That must not make the transition, even if the
+	// form has no fields.
 	walk(page, url.Values{"open": {"submit"}}, `name="sure" value="submit"`)
 	page = walk(page, url.Values{"do": {"submit"}}, "<b>Lãnh đạo</b>", "<b>Ký</b>", `<option value="chi" selected>`)
 	walk(page, url.Values{"back": {"1"}}, "<b>Kiểm tra, trình ký</b>")

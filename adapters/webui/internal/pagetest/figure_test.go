@@ -17,13 +17,14 @@ var (
 	digits       = regexp.MustCompile(`\d+`)
 )
 
-// claimOf returns how many cases the content of a link announces. That is 0 if it has no number, and -1 for an amount
-// of time, which has at least one case behind it.
+// claimOf returns the number of cases that the content of a link states, or 0 if it has no number. It returns -1 for an
+// amount of time, whose link must lead to at least one case.
 func claimOf(content string) int {
 	if dots := strings.Count(content, `class="m-dot`); dots > 0 { // a card of the map
 		return dots
 	}
-	if both := casesBehind.FindStringSubmatch(content); both != nil { // it counts steps, moves or findings too
+	// the link also counts steps, transitions or findings
+	if both := casesBehind.FindStringSubmatch(content); both != nil {
 		content = both[1]
 	}
 
@@ -38,8 +39,9 @@ func claimOf(content string) int {
 	return claim
 }
 
-// followFigures opens every figure of a page, and fails unless the heading and the rows of its list have as many cases.
-// It wants at least so many figures, and no count without a link.
+// followFigures follows every linked figure on a page, and checks that the heading and the rows of the linked list
+// agree with the figure. The least parameter is the minimum number of figures. A count that is not a link fails the
+// test too.
 func (act *fixture) followFigures(officer, address string, least int) {
 	act.t.Helper()
 	links := figureLink.FindAllStringSubmatch(act.get(officer, address).Body.String(), -1)
@@ -106,7 +108,7 @@ func TestEveryLinkedCountEqualsTheLengthOfItsList(t *testing.T) {
 	p.followFigures("chi", "/?tab=unit", 4) // the same two, of the unit and of Chi
 }
 
-// Vũ Nam's case has gone to the signer and back several times, so it has more steps and moves than one.
+// Vũ Nam's case has gone to the signer and back several times, so one case accounts for several steps and transitions.
 func TestListBehindStepOrTransitionCountAlsoShowsCaseCount(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Vũ Nam")
@@ -134,7 +136,7 @@ func TestListByOverrunShowsOverrunOfEachCase(t *testing.T) {
 	p.expect(p.get("binh", "/cases?worked_in=2026-W48&worker=chi"), http.StatusForbidden)
 }
 
-// A reassignment takes the cases that wait too, which a list of the pending ones omits.
+// Reassigning also takes the cases that are waiting, which the list of pending cases omits.
 func TestOnlyAListOfAllOfAnOfficersCasesOffersToReassignThem(t *testing.T) {
 	p := newFixture(t)
 	p.transition(p.fileCase("Lý Thu"), "binh", "claim")

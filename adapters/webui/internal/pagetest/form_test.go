@@ -52,7 +52,8 @@ func TestFormsShowHelpAndMarkEveryBadField(t *testing.T) {
 	b.Inspect("move-bad-fields")
 }
 
-// The move's drawing is optional, but its first branch requires one and issues it, which takes a file.
+// The drawing is optional for the transition. But the first branch requires the drawing and issues it, and only a file
+// can be issued.
 func TestAFormAsksForTheFileThatItsBranchIssues(t *testing.T) {
 	act := newFixtureWith(t, strings.Replace(permit, "issues: receipt, to: sign}",
 		`needs: ["drawing?"], choose: [{when: count.ask == 0, needs: [drawing], issues: drawing, to: sign}, {to: sign}]}`, 1))

@@ -71,8 +71,8 @@ func TestGuideQuotesOnlyLabelsThatPagesHave(t *testing.T) {
 
 var update = flag.Bool("update", false, "take the pictures of the guide again")
 
-// Pixels depend on the machine's fonts, so the test compares the words of each page with those that it had when its
-// picture was taken.
+// Pixels depend on the machine's fonts, so the test compares the text of each page with its text when the screenshot
+// was taken.
 func TestThePicturesOfTheGuideAreUpToDate(t *testing.T) {
 	c := newBusyCounter(t)
 	advance := func(d time.Duration) {
@@ -104,13 +104,14 @@ func TestThePicturesOfTheGuideAreUpToDate(t *testing.T) {
 	newQueuedWard(t).checkPictures(guidePicture{"map", "chi", "/procedures/permit", 700})
 }
 
-// guidePicture is the top of a page, as a user sees it.
+// guidePicture describes a screenshot for the guide: the top of a page, as a given user sees it.
 type guidePicture struct {
 	name, user, address string
 	height              int
 }
 
-// checkPictures fails if the words of a page have changed since its picture was taken. With -update it takes it again.
+// checkPictures fails the test if the text of a page has changed since its screenshot was taken. With -update it takes
+// a new screenshot.
 func (act *fixture) checkPictures(pictures ...guidePicture) {
 	var user string
 	b, site := act.browse(&user)

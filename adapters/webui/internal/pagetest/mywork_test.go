@@ -216,7 +216,7 @@ func TestBulkConfirmationSubmitsOnlyListedCases(t *testing.T) {
 	act.expectNone(page, act.selected(others))
 }
 
-// The three actions are Space and twice Enter. Tab only stands for moving the pointer.
+// The three actions are Space, Enter and Enter. Tab is not counted, because it stands for moving the mouse.
 func TestTenCasesAreSignedInThreeActions(t *testing.T) {
 	for _, x := range []struct {
 		lang                string
@@ -321,7 +321,8 @@ func TestBulkActionBarOffersOnlyActionsAllSelectedCasesAllow(t *testing.T) {
 	}
 }
 
-// The one action is Enter. Namesakes need no further click, because each row has the holder and the due date.
+// The keypress is Enter. Applicants with the same name need no further click, because each row shows the assignee and
+// the due date.
 func TestApplicantsCaseStatusIsFoundWithOneKeypress(t *testing.T) {
 	act := newFixtureWith(t, tenDayPermit)
 	act.transition(act.fileCase("Ngô Thu"), "binh", "claim")
@@ -348,7 +349,7 @@ func TestApplicantsCaseStatusIsFoundWithOneKeypress(t *testing.T) {
 	}
 }
 
-// That holds from the first request on, because the summaries have all that it takes to count and sort the cases.
+// This holds even for the first request, because the stored summaries suffice to count and sort the cases.
 func TestAWorkListReadsOnlyItsRowsAndTheirRelatives(t *testing.T) {
 	w := newWardWithCases(t, 40)
 	for i := range 30 {
@@ -373,12 +374,13 @@ func TestAWorkListReadsOnlyItsRowsAndTheirRelatives(t *testing.T) {
 	w.check(w.RunOnce(t.Context()))
 	expectReads("/", 8, "Cần làm 8")
 
-	w.serve() // its new tokens lengthen the register
+	w.serve() // issuing the tokens lengthens the configuration log
 	w.check(w.RunOnce(t.Context()))
 	expectReads("/", 8, "Cần làm 8")
 }
 
-// One node only reads, while another does all the work. The outline from its memory must equal the full lists.
+// One node only reads, while another does all the work. The reader's cached worklist must always agree with the full
+// lists.
 func TestCachedWorklistTracksOtherNodesAndPassingTime(t *testing.T) {
 	writer := newFixture(t)
 	ward := strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1) +

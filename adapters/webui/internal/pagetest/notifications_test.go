@@ -21,7 +21,7 @@ func TestOnlyAnOfficerChoosesTheirNotifications(t *testing.T) {
 	p.expect(p.post("an", "/notifications", url.Values{"language": {"fr"}}), http.StatusUnprocessableEntity, "Không có ngôn ngữ")
 }
 
-// A clerk chooses notifications, without scripts. With them, the desk follows by itself.
+// A clerk chooses notifications with JavaScript disabled. With JavaScript enabled, the worklist then updates itself.
 func TestClerkChoosesNotificationsAndDeskUpdatesInBrowser(t *testing.T) {
 	b, p := browsertest.Start(t), newFixture(t)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -51,7 +51,7 @@ func TestClerkChoosesNotificationsAndDeskUpdatesInBrowser(t *testing.T) {
 	})`
 	p.check(p.Advance(t.Context(), monday.Add(time.Minute)))
 	p.fileCase("Đỗ Minh")
-	for range 2 { // what is new stays so
+	for range 2 { // an update does not mark new cases as seen
 		if title := b.Eval(update); !strings.HasPrefix(title, "(2) ") {
 			t.Errorf("the tab says %q", title)
 		}

@@ -25,7 +25,7 @@ states:
   done: {title: Done, outcome: done}
 `
 
-// surveyOffice is the district that xa-a asks. An and Binh have namesakes there.
+// surveyOffice is the district to which xa-a sends its requests. It also has officers with the IDs "an" and "binh".
 const surveyOffice = `language: 1
 district: survey
 province: tinh
@@ -100,10 +100,10 @@ func TestConsultedOfficeIsRefusedOnEveryPageOfRequestingCase(t *testing.T) {
 		}
 	}
 
-	// The office does have its request, with the case's values.
+	// The office can read the request that was sent to it, which has the case's values.
 	act.expect(act.get("survey:binh", "/cases/"+asking.Number+".1"), http.StatusOK, "Owner Served")
 
-	// The walk must notice each kind of leak, which the officer who holds both cases plays here.
+	// Check that walk detects each kind of leak. An can see both cases, which simulates the leaks.
 	diags := strings.Join(walk("an"), "\n")
 	for _, kind := range []string{"shows Zhidden", "tells the confidential case", "tells the asking case"} {
 		if !strings.Contains(diags, kind) {

@@ -45,10 +45,11 @@ func (act *fixture) expectLines(page response, want ...string) {
 	}
 }
 
-// newWardAtMeeting stops at 9:00 on Friday 27 November, in week 48. Three cases were received on Monday the 16th. One
-// was signed at once. Chi has held another since, whose signature was due at the end of the 17th and whose result on the
-// 23rd. The 24th is a holiday, so she is six working days and an hour over. The third waits for its applicant. A fourth
-// has just arrived.
+// newWardAtMeeting returns a ward at 9:00 on Friday 27 November, in week 48, and the number of its overdue case.
+//
+// Three cases were received on Monday the 16th. One was signed at once. The second has been with Chi ever since: its
+// signature was due at the end of the 17th, and its result on the 23rd. The 24th is a holiday, so her overrun is six
+// working days and an hour. The third case waits for its applicant. A fourth has just arrived.
 func newWardAtMeeting(t *testing.T) (p *fixture, overdue string) {
 	p = newFixture(t)
 	p.workIn("xa-a", "submit", "sign")
@@ -83,7 +84,7 @@ func TestMeetingPageDefaultsToLastFourWeeks(t *testing.T) {
 	)
 	p.followFigures("chi", "/city", 8)
 
-	// What is held now is the same in an earlier week, but whose time it was is not.
+	// For an earlier week, the page shows the same current workload but that week's overruns.
 	p.expectLines(p.getInEnglish("chi", "/city?period=2026-W47"),
 		"100.0% of cases were on time. 1 case is overdue today.",
 		"Received 3",
@@ -239,7 +240,7 @@ func TestOverviewOfPastPeriodMarksCurrentFigures(t *testing.T) {
 	}
 }
 
-// The desk and the signer of this ward each did 30 steps without excess.
+// The desk and the signer of this ward each completed 30 steps without an overrun.
 func TestUnitWithoutOverrunIsPraised(t *testing.T) {
 	p := newComparedTown(t)
 	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK, "30 steps done, without making any case late")

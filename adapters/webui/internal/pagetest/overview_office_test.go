@@ -82,7 +82,7 @@ func TestMeetingPageShowsDelayOfOfficeInAnotherDistrict(t *testing.T) {
 	p.followFigures("chi", week, 3)
 }
 
-// Chi's excess is six days and an hour. She excuses Wednesday and Thursday.
+// Chi's overrun is six days and an hour. She excuses Wednesday and Thursday.
 func TestUnitOverrunsAddUpToChartAfterRuling(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
 	_, err := p.in("xa-a").Do(t.Context(), overdue, engine.Command{

@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// newComparedTown has three wards of 30 cases, of which 0, 6 and 24 are late, and one of 3 punctual cases.
+// newComparedTown returns a town with four wards that have cases. Three wards have 30 cases each, of which 0, 6 and 24
+// are late. The fourth has 3 cases, all on time.
 func newComparedTown(t *testing.T) *fixture {
 	p := newTown(t, nil)
 	var unsigned []func()
@@ -38,7 +39,7 @@ func newComparedTown(t *testing.T) *fixture {
 	return p
 }
 
-// The late cases missed their date in November, and count there, although they were settled in December.
+// The late cases missed their due date in November, and count in that month, although they were resolved in December.
 func TestAWardsRowInTheProvinceEqualsItsOwnPage(t *testing.T) {
 	p := newComparedTown(t)
 	const province, ward = "/city?period=2026-11", "/city?district=xa-d&period=2026-11"

@@ -22,8 +22,8 @@ var (
 	nextPage   = regexp.MustCompile(`href="([^"]+)" rel="next"`)
 )
 
-// newBusyWard has, on 4 December, a late and a timely result of November, two timely ones of
-// December, an overdue case and one that goes round.
+// newBusyWard returns a ward on 4 December, and the number of its overdue case. The ward also has a late and a timely
+// result from November, two timely results from December, and a case that is in a loop.
 func newBusyWard(t *testing.T) (p *fixture, overdue string) {
 	p = newFixture(t)
 	settle := func(signAfterDays int) {
@@ -127,7 +127,8 @@ func TestOverviewPageMessageAndWorkbookAgree(t *testing.T) {
 	}
 }
 
-// newTown has seven more wards, which dung audits. Each has as many overdue cases as overdue says.
+// newTown returns a fixture with seven more wards, which Dung audits. The overdue map gives the number of overdue cases
+// in each ward.
 func newTown(t *testing.T, overdue map[string]int) *fixture {
 	p := newFixture(t)
 	p.load(strings.NewReplacer("units:\n", "units:\n  thanh-tra: {title: Thanh tra | Audit, head: dung, officers: {dung: [auditor]}}\n",
@@ -149,7 +150,7 @@ func newTown(t *testing.T, overdue map[string]int) *fixture {
 
 var townWards = []string{"xa-b", "xa-c", "xa-d", "xa-e", "xa-f", "xa-g", "xa-h"}
 
-// workIn opens a case in a district and makes moves in it. It returns the number of the case.
+// workIn opens a case in a district, makes the given transitions, and returns the case's number.
 func (act *fixture) workIn(district string, events ...string) string {
 	act.t.Helper()
 	opened, err := act.in(district).OpenCase(act.t.Context(), engine.Opening{
@@ -269,7 +270,7 @@ func TestOverviewMessageCountsDueResultDespiteLateStep(t *testing.T) {
 	p.expect(p.getInEnglish("chi", "/city?message"), 200, "1 case overdue.")
 }
 
-// A case that is voided in time is in no figure, but keeps the finding that it went round.
+// A case that is voided before it is due counts in no figure, but keeps its finding about a loop.
 func TestAPeriodWithOnlyAFindingIsNotEmpty(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Vũ Nam")

@@ -20,7 +20,8 @@ import (
 // jurist administers all wards of newProvince, and may read their reports.
 const jurist = "tinh:van"
 
-// newProvince has a number of wards, the first of which is xa-a. They run the permit, and khoa administers each.
+// newProvince returns a province with the given number of wards, the first of which is xa-a. Each ward runs the permit
+// and has the administrator Khoa.
 func newProvince(t *testing.T, wards int) *fixture {
 	p := newFixture(t)
 	p.load("language: 1\ndistrict: tinh\ntitle: Tỉnh Sông An\ncalendar: vietnam\n" +
@@ -34,7 +35,8 @@ func newProvince(t *testing.T, wards int) *fixture {
 	return p
 }
 
-// newProvinceWithBodies has wards that have named their divisions. In each, kt is the officer of the economy.
+// newProvinceWithBodies returns a province whose wards have bound their divisions to units. In each ward, "kt" is the
+// officer of the economy division.
 func newProvinceWithBodies(t *testing.T, wards int) *fixture {
 	p := newProvince(t, 1)
 	for i := 1; i <= wards; i++ {
@@ -128,7 +130,7 @@ func TestDecisionIsPublishedAndAdoptedInSixActions(t *testing.T) {
 	b.Expect("Trần Thị Nở", "Cấp phép loại 1")
 	p.check(p.RunOnce(t.Context()))
 
-	// It is withdrawn as one, and its open case goes back to the version before.
+	// Withdraw the whole decision at once, and migrate its open case back to the previous version.
 	b.Open(s.URL + "/decision?withdraw&number=" + url.QueryEscape("16/QĐ-UBND"))
 	b.Inspect("adopt")
 	b.Submit("Xác nhận")
@@ -151,7 +153,6 @@ func TestDecisionIsPublishedAndAdoptedInSixActions(t *testing.T) {
 
 var confirmation = regexp.MustCompile(`name="sure" value="([^"]*)"`)
 
-// Nothing is recorded but what was previewed, and only by an administrator of the wards.
 func TestAdoptionRequiresPreviewAndAdministrator(t *testing.T) {
 	const page = "/procedures/permit/adopt?version=2"
 	p := newProvince(t, 3)
@@ -229,7 +230,6 @@ func TestAmendedCasesCanBeMigrated(t *testing.T) {
 	p.expect(p.get(jurist, "/procedures/permit"), 200, "Chuyển hồ sơ của phiên bản 1 sang phiên bản 2")
 }
 
-// Drafts and links start from the version in force, not from a later one that is only published.
 func TestDraftsAndLinksStartFromVersionInForce(t *testing.T) {
 	p := newProvince(t, 1)
 	later := strings.NewReplacer("version: 1", "version: 6", "within: 5 working days", "within: 60 working days").Replace(permit)

@@ -132,7 +132,7 @@ func TestTheShippedProvinceRunsEveryShippedProcedure(t *testing.T) {
 	w.walkVerifications(t)
 }
 
-// verifications are the moves by which the shipped procedures ask another commune.
+// verifications maps shipped procedures to the transition with which they ask another commune to verify facts.
 var verifications = map[string]string{
 	"birth-registration": "verify", "death-registration": "verify", "marital-status-certificate": "inquire",
 	"marriage-foreign-element": "verify", "marriage-registration": "verify",

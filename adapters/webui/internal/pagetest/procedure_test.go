@@ -32,9 +32,9 @@ func TestTheProcedurePageShowsTheMap(t *testing.T) {
 	}
 }
 
-// newQueuedWard has four permits that were filed on Monday at 9:00, and it is now Tuesday of the next week. That is
-// a holiday, so 47 working hours have passed. One was signed at once, one was never examined, and two have waited for
-// the signer all that time. The signer first sent one of those back.
+// newQueuedWard returns a ward with four permits that were filed on Monday at 9:00. It is now Tuesday of the next week,
+// which is a holiday, so 47 working hours have passed. One permit was signed at once, one was never examined, and two
+// have waited for the signer all that time. The signer first sent one of those two back.
 func newQueuedWard(t *testing.T) *fixture {
 	p := newFixture(t)
 	signed := p.fileCase("Lê Văn Tám")
@@ -56,7 +56,7 @@ func TestTheMapHasFiguresForALeader(t *testing.T) {
 	p := newQueuedWard(t)
 	page := p.get("chi", "/procedures/permit")
 
-	// The signer's day ended on Tuesday at 17:00, after 15 hours, so each of the two cases has 32 hours of excess.
+	// The signer's day ended on Tuesday at 17:00, after 15 hours, so each of the two cases has an overrun of 32 hours.
 	p.expect(page, 200, "3 hồ sơ đang giải quyết", "2 hồ sơ quá hạn", "Điểm nghẽn là bước 2, vượt 64 giờ.",
 		">4 hồ sơ<", "1/1 chậm bước", "2/2 quá hạn", "1 lần trả lại", "Đã cấp (1)", "Đã rút (0)", "<summary>4 tuần gần đây")
 	if tinted := regexp.MustCompile(`m-bottleneck" data-step="(\w+)"`).FindStringSubmatch(page.text); tinted[1] != "sign" {
@@ -86,7 +86,7 @@ func TestTheMapHasFiguresForALeader(t *testing.T) {
 
 	p.followFigures("chi", "/procedures/permit", 12)
 
-	// A period without cases has no times, but the queues are those of now.
+	// A past period without cases has no times, but the map still shows the current queues.
 	past := p.get("chi", "/procedures/permit?period=2026-W10")
 	p.expect(past, 200, "2/2 quá hạn", "Thời gian được giao")
 	if strings.Contains(past.text, "m-median") || strings.Contains(past.text, "m-bottleneck") {

@@ -121,7 +121,8 @@ func TestEveryFormIsRestoredAfterSessionExpires(t *testing.T) {
 	}
 }
 
-// A form is held only for the browser of an officer, and only a few of them.
+// A form that is sent after the session has expired is saved only if the browser has an officer's cookie. The number of
+// saved forms per officer is limited.
 func TestAStrangerCannotHaveAFormSaved(t *testing.T) {
 	act := newFixture(t)
 	isSaved := func(cookies ...*http.Cookie) bool {
@@ -174,7 +175,8 @@ func TestReopeningFormKeepsUploadsAcrossErrorAndPreview(t *testing.T) {
 	act.expect(act.get("binh", "/cases/"+number+"/correct?field=drawing"), http.StatusOK, "Đang ghi: <b>ban-ve.pdf</b>")
 }
 
-// A double click is one case. Back and submit, which has a new id, asks first.
+// A double click opens one case. Going back and submitting again uses a new command ID, so the page asks for
+// confirmation.
 func TestLikelyDuplicateApplicationRequiresConfirmation(t *testing.T) {
 	act := newFixture(t)
 	form := url.Values{"procedure": {"permit"}, "id": {"1"}, "value.owner": {"Mai Thị Hoa"}}

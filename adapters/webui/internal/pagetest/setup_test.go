@@ -46,7 +46,7 @@ var (
 	selectedOption = regexp.MustCompile(`<select name="([^"]+)"[^>]*>(?:<option value="[^"]*">[^<]*</option>)*<option value="([^"]*)" selected`)
 )
 
-// filledIn returns what a browser would send of a page, with more.
+// filledIn returns the form values that a browser would send from a page, together with the values in more.
 func filledIn(page response, more url.Values) url.Values {
 	form := url.Values{}
 	for _, in := range slices.Concat(keptInput.FindAllStringSubmatch(page.Body.String(), -1), selectedOption.FindAllStringSubmatch(page.Body.String(), -1)) {
@@ -213,7 +213,8 @@ func TestTheSetupNeedsItsLink(t *testing.T) {
 	act.expect(act.get("", address), http.StatusOK, "Bốn bước")
 }
 
-// expectOutsideAnswers asks another commune, and has the asker enter its answer.
+// expectOutsideAnswers sends a request to a commune that is not in the database, and has the requesting officer record
+// its answer.
 func (act *fixture) expectOutsideAnswers() {
 	ctx, as := act.t.Context(), func(officer string) *engine.Client {
 		return act.As(view.Identity{District: "phuong-an-hoa", Officer: officer})

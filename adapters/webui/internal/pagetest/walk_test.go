@@ -55,11 +55,11 @@ func TestEveryProcedureReachesItsResultThroughThePages(t *testing.T) {
 	}
 }
 
-// detours are the moves that a walk takes once although they are not the usual way, because they
-// open child cases.
+// detours maps procedures to a transition off the usual path. A walk takes that transition once, because it opens child
+// cases.
 var detours = map[string]string{"assigned-task": "ask_support", "marriage-registration": "verify"}
 
-// walker is the staff of a district.
+// walker simulates the staff of a district, who take cases to their results through the pages.
 type walker struct {
 	*fixture
 	district    string
@@ -145,7 +145,7 @@ func (w *walker) finish(id string) {
 	w.t.Fatalf("the case is stuck in %s", w.read(id).State)
 }
 
-// staffOf returns those who work in a district, or nil.
+// staffOf returns the walker for a district, or nil.
 func (w *walker) staffOf(district string) *walker {
 	if district == w.district {
 		return w
@@ -153,8 +153,8 @@ func (w *walker) staffOf(district string) *walker {
 	return w.neighbour
 }
 
-// choose returns the first move that leads onward to another state and was taken least often, and
-// an officer who may make it. The event is "" if the case should wait.
+// choose returns the event of the least used transition that leads onward to another state, and an officer who may make
+// it. The event is "" if the case should wait.
 func (w *walker) choose(c *view.CaseDetail) (officer, event string) {
 	name, opinion := procedure.SplitRequest(c.Procedure)
 	d := w.definitions[slices.IndexFunc(w.definitions, func(d *procedure.Definition) bool { return d.Name == name })]
@@ -189,7 +189,7 @@ func (w *walker) choose(c *view.CaseDetail) (officer, event string) {
 	return "", ""
 }
 
-// act makes a move with the form that the case page has for it, or links to.
+// act makes a transition with the form that the case page shows or links to.
 func (w *walker) act(officer string, c *view.CaseDetail, event string) {
 	page := w.get(w.district+":"+officer, "/cases/"+c.Number)
 	if findForm(page, "do", event) == nil {
@@ -273,7 +273,8 @@ func (w *walker) send(officer string, form *html.Node) response {
 	return response{recorder, html.UnescapeString(recorder.Body.String())}
 }
 
-// isFoldedAway reports whether an input is in a closed part of its form, which is for exceptions.
+// isFoldedAway reports whether an input is inside a collapsed <details> element, where forms keep their rarely used
+// inputs.
 func isFoldedAway(input, form *html.Node) bool {
 	for n := input; n != form; n = n.Parent {
 		if n.Data == "details" && !slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "open" }) {

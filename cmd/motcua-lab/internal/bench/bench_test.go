@@ -20,7 +20,8 @@ func TestRunMeasuresEngineCeilingAndTimersForEachStore(t *testing.T) {
 	for _, name := range []string{"sqlite", "postgres"} {
 		t.Run(name, func(t *testing.T) {
 			o := tiny
-			o.Stores, o.Time = []string{name}, 100*time.Millisecond // the timers then summarise every move that was made
+			// the timer benchmark then summarises every transition that was made
+			o.Stores, o.Time = []string{name}, 100*time.Millisecond
 			o.Districts = []int{20}
 			if name == "postgres" {
 				o.URL = pgtest.Start(t)
@@ -122,7 +123,7 @@ func TestSeedingLargeGroupLeavesCaseNumbersForNextGroup(t *testing.T) {
 	}
 }
 
-// The history consists of ended cases; the load moves new ones.
+// The seeded history consists of ended cases, and the load works on new ones.
 func TestSeededHistoryHasOnlyEndedCases(t *testing.T) {
 	o := tiny
 	o.History = 2*entriesPerPastCase + 1

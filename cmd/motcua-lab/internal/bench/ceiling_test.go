@@ -11,12 +11,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The ceiling writes as many bytes as the engine, and moves a case's row along with its journal.
+// The ceiling benchmark measures the database without the engine. It must write as many bytes as the engine does, and
+// update a case's row along with its journal.
 func TestCeilingBenchmarkWritesSameRowsAsEngine(t *testing.T) {
 	for _, name := range []string{"sqlite", "postgres"} {
 		t.Run(name, func(t *testing.T) {
 			o := tiny.withDefaults()
-			o.Time = time.Millisecond // the engine's moves are only a sample
+			o.Time = time.Millisecond // the engine's transitions are only a sample
 			dsn := ""
 			if name == "postgres" {
 				o.URL = pgtest.Start(t)

@@ -30,7 +30,8 @@ func TestRunLoadMeasuresTheSteadyRate(t *testing.T) {
 	})
 }
 
-// Of 1,000 moves, 800 were measured in a second. They bear 0.6 of the 0.75 seconds that all summaries took.
+// Of 1,000 transitions, 800 were measured in one second. All summaries took 0.75 seconds, of which those 800 are
+// charged 0.6. The rate is therefore 800 in 1.6 seconds.
 func TestRateIncludesTimeSpentOnSummaries(t *testing.T) {
 	round := sample{measured: 800, total: 1000, duration: time.Second, catchUp: 750 * time.Millisecond}
 	if got := round.rate(); got != 500 {
@@ -38,7 +39,6 @@ func TestRateIncludesTimeSpentOnSummaries(t *testing.T) {
 	}
 }
 
-// An action that takes longer than the measurement is still measured.
 func TestRunLoadMeasuresActionLongerThanMeasurementWindow(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, err := runLoad(t.Context(), 1, 0, time.Millisecond, func(int) error { time.Sleep(50 * time.Millisecond); return nil })

@@ -44,7 +44,6 @@ func TestSQLiteWALBytesAreCounted(t *testing.T) {
 	}
 }
 
-// After a reset, the WAL is counted from its first frame.
 func TestWALIsCountedFromFirstFrameAfterReset(t *testing.T) {
 	path := t.TempDir() + "/x.db"
 	w := walCounter{path: path}

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// The names in a query are resolved first, which also checks the right to ask it.
+// ResolveQuery first resolves the names in a query, and checks that the caller may run it. Page then lists the cases.
 func Example() {
 	ctx := context.Background()
 	db := memory.New(memory.Config{})

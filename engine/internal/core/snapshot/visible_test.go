@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// A response that only mentions a merged district does not find its successor missing, and must name the district.
+// The ward has been merged into another and is down, while its successor is up. The response must name the ward itself
+// as missing.
 func TestAMergedDistrictThatDoesNotAnswerIsNamed(t *testing.T) {
 	db := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c := NewCity(t, db, nil)

@@ -22,7 +22,8 @@ func (s *interruptedDefinitions) ListDefinitions(ctx context.Context, after int)
 	return s.Definitions.ListDefinitions(ctx, after)
 }
 
-// The cache is cleared when the database was rolled back. What was read before that must stay out of it.
+// The cache is cleared when the database is rolled back. A version that was read before the rollback must not enter the
+// cache afterwards.
 func TestAVersionThatIsLostDuringAReadIsNotCached(t *testing.T) {
 	stored := &interruptedDefinitions{Definitions: memory.New(memory.Config{})}
 	putVersion(t, stored, extract)
@@ -75,7 +76,8 @@ states:
 	}
 }
 
-// Only compiling can tell that a stored hash is wrong, so that shows which calls compile.
+// The stored hashes are wrong, which only compiling can detect. So an error about a readable file shows that a call has
+// compiled it.
 func TestASummaryNeedsAReadableFileButDoesNotCompileIt(t *testing.T) {
 	for file, want := range map[string]error{
 		extract: nil,

@@ -33,9 +33,8 @@ func (l *fakeLog) Log(_ context.Context, _ string, after int64) iter.Seq2[store.
 	}
 }
 
-// A reader handles every message once, whoever writes the log, in whatever order the node
-// hears of its own commits, and whichever attempts fail. It never counts a position as
-// done while a message before it is not.
+// A reader must handle every message once, whoever writes the log and whichever attempts fail. The node's own commits
+// may be reported to the reader in any order. The cursor must never pass a message that is not handled yet.
 func TestReaderHandlesEveryMessageOnceDespiteFailures(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		log := &fakeLog{}

@@ -24,7 +24,8 @@ func (r *interruptedConfigLogs) Append(
 	return r.ConfigLogs.Append(ctx, district, after, records)
 }
 
-// The cache is cleared when the database was rolled back. What was read or written before that must stay out of it.
+// The cache is cleared when the database is rolled back. A log that was read or written before the rollback must not
+// enter the cache afterwards.
 func TestConfigLogReadBeforeCacheClearIsNotCached(t *testing.T) {
 	city := VirtualCity(t)
 	interrupted := &interruptedConfigLogs{ConfigLogs: city.Store}

@@ -21,8 +21,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// madeUpLog is a store with an endless log, in which each case has three entries. From position fork
-// on, the entries are others. It counts the entries that are read.
+// madeUpLog is a store with an endless generated log, in which each case has three entries. From position fork on, the
+// entries differ, as after a restore. The store counts the entries that are read.
 type madeUpLog struct {
 	store.Store
 	fork, read int64
@@ -55,8 +55,8 @@ func (s *madeUpLog) Rows(_ context.Context, keys []store.Key) (rows []store.Row,
 	return rows, nil
 }
 
-// Roots and proofs are those of another implementation, whichever hashes are kept; and with all of them
-// kept, their cost does not depend on the length of the log.
+// Roots and proofs must equal those of another Merkle tree library, whichever hashes are stored. With all hashes
+// stored, their cost must not depend on the length of the log.
 func TestTreeAgreesWithAnotherLibrary(t *testing.T) {
 	const size = 11*blockSize + 5
 	s := &madeUpLog{Store: memory.New(memory.Config{}), fork: size + 1}

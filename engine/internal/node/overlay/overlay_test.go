@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A method that the overlay does not override goes to the store below. So every method
-// of the port must be either overridden or listed here as a read.
+// A method that the overlay does not override goes to the underlying store. So every method of store.Store must be
+// either overridden or listed here as a read.
 func TestOverlayPassesNoWriteToUnderlyingStore(t *testing.T) {
 	reads := []string{
 		"CasesByHandle", "Count", "Dependents", "Directory", "MixesDistricts", "CasesByNumberEnd",

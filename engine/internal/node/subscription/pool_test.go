@@ -67,7 +67,7 @@ func TestHandlerPoolSurvivesGoexitInTask(t *testing.T) {
 		}
 		done := make(chan struct{})
 		p.add(func() { close(done) })
-		<-done // the bubble fails if nothing can close it
+		<-done // synctest reports a deadlock if nothing can close it
 	})
 }
 

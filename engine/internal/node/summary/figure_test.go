@@ -38,8 +38,8 @@ var askingItself = strings.NewReplacer(
 	"  permit: {version: 1}", "  permit: {version: 1}\n  opinion: {version: 1}",
 ).Replace(Ward)
 
-// newCity returns the police and a ward. An opinion can make a permit late, because silence does not end it and the
-// timer runs meanwhile.
+// newCity returns a city with the given ward and the police. An opinion can make a permit late, because silence does
+// not end the opinion, and the permit's timer is not paused meanwhile.
 func newCity(t *testing.T, s store.Store, ward string) *City {
 	c := OpenCity(t, engine.Config{Store: s, Calendars: procedures.Calendar, Procedures: func(name string) ([]byte, error) {
 		edits := strings.NewReplacer("Silence, after: expiry, ", "Silence, ", "paused_in: [ask], ", "")
@@ -66,7 +66,7 @@ func storedSummary(c *City, id string) store.Summary {
 	return stored[0].Summary
 }
 
-// wantRecount fails unless the stored totals of the ward are what its journals give now. It returns them.
+// wantRecount checks that the ward's stored totals equal a recount from its journals, and returns the recount.
 func wantRecount(c *City, when string) store.Totals {
 	c.T.Helper()
 	ctx := c.T.Context()
@@ -133,7 +133,7 @@ func lateWithLateRequest(c *City, asked, expert string) (parent, child string) {
 	return parent, child
 }
 
-// excuse rules that all the time of a request had an objective cause.
+// excuse makes a head rule that all the time of a request is excused, because of a flood.
 func excuse(c *City, district, id, head string) {
 	c.T.Helper()
 	values := map[string]any{"from": "2026-03-02T10:00", "to": "2026-03-11T10:00", engine.KeyReason: "Lũ"}
@@ -245,7 +245,7 @@ func TestARequestInAnotherDistrictExcusesOnlyWhatDependsOnIt(t *testing.T) {
 		}
 	}
 
-	// The ward's summary was renewed before the police came into its database.
+	// Simulate a summary of the ward that was renewed before the police's data came into this database.
 	node := core.Unwrap(alone.Engine).Node
 	state, err := node.ConfigLogs.Refresh(t.Context(), "ward")
 	Must(t, err)
