@@ -248,7 +248,7 @@ func (s *sample) guessTime(column int) {
 	case first < 0:
 		s.meanings[column] = MeansTime
 	case s.share(column, isTime) <= 0.3: // the column holds remarks rather than limits
-	case s.isShorter(column, first):
+	case s.hasShorterLimits(column, first):
 		s.meanings[first] = MeansNothing
 		s.meanings[column] = MeansTime
 	default:
@@ -260,10 +260,10 @@ func (s *sample) guessTime(column int) {
 	}
 }
 
-// isShorter compares the time limits in two columns, row by row. It reports whether the first column's limit is shorter
+// hasShorterLimits compares the time limits in two columns, row by row. It reports whether the first column's limit is shorter
 // more often than it is longer. Rows in which either limit is zero are ignored, because zero means that no separate
 // limit applies.
-func (s *sample) isShorter(column, other int) bool {
+func (s *sample) hasShorterLimits(column, other int) bool {
 	otherUnit := unitOfHeading(s.heading.cell(other))
 	unit := cmp.Or(unitOfHeading(s.heading.cell(column)), otherUnit)
 

@@ -61,7 +61,7 @@ func readLimit(cell, unit string) limit {
 	case found.isZero(): // text without numbers, such as "Giờ hành chính" (office hours), sets no limit
 		return limit{isUnclear: strings.ContainsAny(cell, "0123456789")}
 	}
-	return limit{amount: found, counted: found.minutes(), isUnclear: namesAnother(cell, found)}
+	return limit{amount: found, counted: found.minutes(), isUnclear: hasConflictingAmount(cell, found)}
 }
 
 // cutOff matches a cut-off time such as "sau 15 gio" (after 15:00). Later applications count as received on the next
@@ -302,10 +302,10 @@ func allAmounts(text string) []amount {
 	return list
 }
 
-// namesAnother reports whether text contains a duration that conflicts with the duration that was parsed from it. For
+// hasConflictingAmount reports whether text contains a duration that conflicts with the duration that was parsed from it. For
 // example, "2 days (20 hours)" has a conflict, because 2 days are 16 working hours. The parts of a sum, such as "1 day
 // 4 hours", do not conflict.
-func namesAnother(text string, a amount) bool {
+func hasConflictingAmount(text string, a amount) bool {
 	differs := func(other amount) bool { return other.minutes() != a.minutes() }
 	return slices.ContainsFunc(allAmounts(text), differs) && !compound().MatchString(inDigits(text))
 }

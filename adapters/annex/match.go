@@ -31,7 +31,7 @@ type pairing struct {
 // may leave amends nil.
 //
 // Each procedure is matched with at most one table, because only one table can become its next version. If the
-// procedure was imported without steps, further tables may describe variants of it; see [table.shareWithCases].
+// procedure was imported without steps, further tables may describe variants of it; see [table.shareWithVariants].
 func (c Catalogue) match(tables []*table) {
 	pairings := c.pairings(tables)
 	isSettled := map[*table]bool{}
@@ -73,21 +73,21 @@ func (c Catalogue) match(tables []*table) {
 
 	for _, t := range tables {
 		if t.amends != nil && t.amends.defaultBase() != nil {
-			t.shareWithCases(filter(tables, func(other *table) bool { return !isSettled[other] }))
+			t.shareWithVariants(filter(tables, func(other *table) bool { return !isSettled[other] }))
 		}
 	}
 }
 
-// shareWithCases lets the variants of a procedure inherit its required documents and its fee. Messages for the user
+// shareWithVariants lets the variants of a procedure inherit its required documents and its fee. Messages for the user
 // call such variants "cases".
 //
 // A procedure may first be imported from a list, as one row without steps. A later document may then give a separate
 // table of steps for each variant, such as "first issue" and "renewal". Only one table, t, can amend the procedure.
-// shareWithCases finds the other variants among the given tables, and points their splits field at the procedure.
+// shareWithVariants finds the other variants among the given tables, and points their splits field at the procedure.
 //
 // A table is a variant if it has the procedure's code. A table without a code also counts if it has the same parent
 // titles as t, but the user is asked to confirm.
-func (t *table) shareWithCases(tables []*table) {
+func (t *table) shareWithVariants(tables []*table) {
 	for _, other := range tables {
 		codes := other.identity().code
 		codes.Level = other.level

@@ -198,7 +198,7 @@ func (c *checker) checkCutRows() {
 
 		// Skip the notes between steps, because checkNote asks about them.
 		mayBeRest := e.Kind == KindStep || (e.Kind == KindNote && i > last)
-		if mayBeRest && above != nil && above.isWork() && goesOnWith(e, above) {
+		if mayBeRest && above != nil && above.isWork() && continuesStep(e, above) {
 			text := i18n.T("«%s» seems to be the rest of the row above. Is it a row of its own?", e.excerpt())
 			c.ask(QuestionRow, e, e.duty, text)
 		}
@@ -206,9 +206,9 @@ func (c *checker) checkCutRows() {
 	}
 }
 
-// goesOnWith reports whether the row e looks like the second half of a step that a page break has split. Such a row has
+// continuesStep reports whether the row e looks like the second half of a step that a page break has split. Such a row has
 // no number and starts in lower case, and at most one of the two halves has a time limit.
-func goesOnWith(e, step *entry) bool {
+func continuesStep(e, step *entry) bool {
 	initial, _ := utf8.DecodeRuneInString(e.duty)
 	lacksTime := e.time() == "" || step.time() == ""
 	return e.number == "" && unicode.IsLower(initial) && lacksTime

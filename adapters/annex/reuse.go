@@ -215,7 +215,7 @@ func reuseOwnActors(tables []*table) {
 			if answer, ok := known.agreed(key); ok && !isUnanswered[key] {
 				actor.takeRole(answer)
 			} else {
-				step.except(actor.Row, former.Row, t.amends.table.home())
+				step.overrideRole(actor.Row, former.Row, t.amends.table.home())
 			}
 		}
 	}
@@ -230,14 +230,14 @@ func (t *table) formerActor(key string) *entry {
 	return t.amends.table.actors[key]
 }
 
-// except makes one step keep the office and role that it had in the previous import, as an exception to what other
+// overrideRole makes one step keep the office and role that it had in the previous import, as an exception to what other
 // steps get.
 //
 // A step without its own office and role takes them from a row of KindActor, which all tables in the worksheet share.
 // The actor parameter is that row now, and the former parameter is that row in the previous import. If the two differ,
 // or the user had confirmed only the former row, except sets the earlier values on the step itself. It keeps any values
 // that the step already has. The home parameter is the office that runs the procedure.
-func (r *Row) except(actor, former *Row, home string) {
+func (r *Row) overrideRole(actor, former *Row, home string) {
 	losesCheck := former.IsChecked && !actor.IsChecked
 	if former.At == actor.At && former.Owner == actor.Owner && !losesCheck {
 		return

@@ -146,7 +146,7 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 
 		huma.Register(s.api, op, func(ctx context.Context, in *I) (*response[O], error) {
 			c := ctx.Value(callKey{}).(*call)
-			if err := c.prepare(in); err != nil {
+			if err := c.applyAsOf(in); err != nil {
 				return nil, c.toProblem(err)
 			}
 			doc, err := handler(c, in)
@@ -177,12 +177,12 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 	}
 }
 
-// prepare lets a request read data as it was at an earlier time, which the client gives in the "at" query parameter. If
+// applyAsOf lets a request read data as it was at an earlier time, which the client gives in the "at" query parameter. If
 // that parameter is set, prepare switches c.client to that time, or returns an error if the time is malformed.
 //
 // [handle] calls prepare before it runs a handler, and passes the handler's parsed input. Only inputs that embed
 // [wire.AsOfParam] have the "at" parameter.
-func (c *call) prepare(in any) error {
+func (c *call) applyAsOf(in any) error {
 	p, ok := in.(interface{ AsOf() string })
 	if !ok || p.AsOf() == "" {
 		return nil

@@ -25,7 +25,7 @@ import (
 func (s *server) protect(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(inner http.ResponseWriter, r *http.Request) {
 		writer := &statusWriter{ResponseWriter: inner, base: s.base}
-		r = s.arrive(r)
+		r = s.prepareRequest(r)
 		s.setCommonHeaders(writer.Header(), r)
 		defer s.recoverPanic(writer, r)
 

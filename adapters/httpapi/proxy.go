@@ -35,12 +35,12 @@ func ParsePublicURL(address string) (*url.URL, bool) {
 	return u, isWeb && !hasExtras && isCleanPath && basePath.MatchString(u.EscapedPath())
 }
 
-// arrive prepares an incoming request for the handlers, and returns the modified copy. It assigns a request ID, and
+// prepareRequest prepares an incoming request for the handlers, and returns the modified copy. It assigns a request ID, and
 // sets RemoteAddr to the client's IP address, looking past trusted proxies.
 //
 // If the server is hosted under a path prefix (s.base), such as "/motcua", arrive also removes that prefix from the
 // path, unless a proxy has already done so.
-func (s *server) arrive(r *http.Request) *http.Request {
+func (s *server) prepareRequest(r *http.Request) *http.Request {
 	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	hasPeer := err == nil // false on a Unix socket, for example
 

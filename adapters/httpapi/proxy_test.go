@@ -25,7 +25,7 @@ func TestForwardedHeadersCountOnlyFromATrustedProxy(t *testing.T) {
 	} {
 		r := httptest.NewRequest(http.MethodGet, "/", nil)
 		r.RemoteAddr, r.Header = c.peer, http.Header{"X-Forwarded-For": {c.forwarded}, "X-Request-Id": {"theirs"}}
-		r = (&server{Config: Config{TrustedProxies: c.trusted}}).arrive(r)
+		r = (&server{Config: Config{TrustedProxies: c.trusted}}).prepareRequest(r)
 		if id := web.RequestOf(r.Context()).ID; r.RemoteAddr != c.client || (id == "theirs") != c.keepsID {
 			t.Errorf("%+v: from %s, id %s", c, r.RemoteAddr, id)
 		}

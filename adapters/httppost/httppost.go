@@ -226,7 +226,7 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 
 	transport, err := s.transportFor(req)
 	if err != nil {
-		return &errs.UnreachableError{Err: explain(err)}
+		return &errs.UnreachableError{Err: sanitiseError(err)}
 	}
 	response, err := transport.RoundTrip(req)
 	if err != nil {
@@ -235,7 +235,7 @@ func (s *Sender) Send(ctx context.Context, address, secret, id string, body []by
 		if transport == s.proxied && ctx.Err() == nil {
 			err = errProxy
 		}
-		return &errs.UnreachableError{Err: explain(err)}
+		return &errs.UnreachableError{Err: sanitiseError(err)}
 	}
 	defer response.Body.Close()
 
@@ -294,9 +294,9 @@ func parseSecret(secret string) ([]byte, error) {
 	return key, nil
 }
 
-// explain converts the error from a failed HTTP request into a translatable message for the user who configured the
+// sanitiseError converts the error from a failed HTTP request into a translatable message for the user who configured the
 // URL. The message omits IP addresses, so that it does not reveal details of the network.
-func explain(err error) error {
+func sanitiseError(err error) error {
 	if refusal, ok := errors.AsType[*addressError](err); ok {
 		return refusal
 	}

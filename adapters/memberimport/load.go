@@ -65,7 +65,7 @@ func (l Loader) loadOnce(ctx context.Context, files []source.File) (effect admin
 		effect, err = admin.For(l.Client.InDistrict("")).LoadDistricts(ctx, planned.files(), l.Options)
 	}
 	if err != nil && len(effect.Districts) == 0 {
-		planned.addRefusal(err)
+		planned.addLoadErrors(err)
 	}
 	if len(planned.diagnostics) > 0 {
 		return admin.Effect{}, nil, planned.diagnostics.refusal()
@@ -188,11 +188,11 @@ func (p *plan) files() (files []source.File) {
 	return files
 }
 
-// addRefusal reports why the engine rejected an import, in terms of workbook rows. The import converts the workbook
-// into configuration files, and the engine's errors refer to those files, which the user has never seen. addRefusal
+// addLoadErrors reports why the engine rejected an import, in terms of workbook rows. The import converts the workbook
+// into configuration files, and the engine's errors refer to those files, which the user has never seen. addLoadErrors
 // finds the row behind each error, and adds the error to p.diagnostics. It ignores errors that belong to no row, such
 // as a database failure.
-func (p *plan) addRefusal(err error) {
+func (p *plan) addLoadErrors(err error) {
 	refused, hasDiagnostics := errors.AsType[*source.Error](err)
 	if !hasDiagnostics {
 		// If there is only one file, the engine may reject it without naming the file.

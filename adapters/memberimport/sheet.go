@@ -226,13 +226,13 @@ func (b *book) readSheet(name string, sheet officefile.Sheet) error {
 	return nil
 }
 
-// isOfStaff reports whether a sheet with these column headings lists staff rather than districts.
-func isOfStaff(headings []i18n.Text) bool {
+// isStaffSheet reports whether a sheet with these column headings lists staff rather than districts.
+func isStaffSheet(headings []i18n.Text) bool {
 	return slices.Contains(headings, loginColumn) || slices.Contains(headings, rolesColumn)
 }
 
 func requiredColumns(headings []i18n.Text) []i18n.Text {
-	if isOfStaff(headings) {
+	if isStaffSheet(headings) {
 		return staffColumns
 	}
 	return districtColumns
@@ -287,7 +287,7 @@ func (b *book) addRow(r row, isHidden bool) {
 
 	switch {
 	case r.cell(codeColumn) == "":
-	case isOfStaff(r.headings):
+	case isStaffSheet(r.headings):
 		b.staff = append(b.staff, r)
 	default:
 		b.districts = append(b.districts, r)

@@ -41,7 +41,7 @@ const (
 type watch struct {
 	mu        sync.Mutex
 	firstSeen map[string]time.Time // when each current problem was first seen; see alertList.addTimed
-	probedAt  time.Time            // when the last test commit was sent; see waitForStandby
+	probedAt  time.Time            // when the last test commit was sent; see probeStandby
 	standbyAt time.Time            // when a standby was last seen connected
 
 	isStandbyUnreachable atomic.Bool // set by readStandbyWait; not guarded by mu
@@ -136,7 +136,7 @@ func (s *Store) addStandbyAlerts(ctx context.Context, alerts *alertList) error {
 		return err
 	}
 
-	waited, err := s.waitForStandby(ctx, current, alerts.now)
+	waited, err := s.probeStandby(ctx, current, alerts.now)
 	if err != nil {
 		return err
 	}
@@ -274,13 +274,13 @@ func (s *Store) addVacuumAlerts(ctx context.Context, alerts *alertList) error {
 	return nil
 }
 
-// waitForStandby measures how long the oldest pending commit has been waiting for a synchronous standby. It returns 0
+// probeStandby measures how long the oldest pending commit has been waiting for a synchronous standby. It returns 0
 // if no commit is waiting. The caller must hold s.watch.mu.
 //
-// An idle server has no commits that would reveal a failed standby, so waitForStandby also sends an empty commit as a
+// An idle server has no commits that would reveal a failed standby, so probeStandby also sends an empty commit as a
 // probe, at most once per probeInterval. It sends none while a commit is waiting, so that stuck probes tie up at most
 // one server connection.
-func (s *Store) waitForStandby(ctx context.Context, current server, now time.Time) (time.Duration, error) {
+func (s *Store) probeStandby(ctx context.Context, current server, now time.Time) (time.Duration, error) {
 	if !current.waitsForStandby {
 		return 0, nil
 	}

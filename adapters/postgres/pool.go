@@ -249,19 +249,19 @@ func (c *borrowedConn) ExecContext(ctx context.Context, query string, args []dri
 		c.isAtomic = true
 	}
 	result, err := c.usableConn.ExecContext(ctx, query, args)
-	return result, neverRepeated(err)
+	return result, preventResend(err)
 }
 
 // QueryContext implements [driver.QueryerContext].
 func (c *borrowedConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
 	rows, err := c.usableConn.QueryContext(ctx, query, args)
-	return rows, neverRepeated(err)
+	return rows, preventResend(err)
 }
 
-// neverRepeated replaces [driver.ErrBadConn] with an ordinary network error, and returns any other error unchanged.
+// preventResend replaces [driver.ErrBadConn] with an ordinary network error, and returns any other error unchanged.
 // Package sql resends a statement after ErrBadConn. That is unsafe, because lib/pq also returns ErrBadConn for a
 // statement that the server may have executed.
-func neverRepeated(err error) error {
+func preventResend(err error) error {
 	if errors.Is(err, driver.ErrBadConn) {
 		return &net.OpError{Op: "read", Net: "tcp", Err: io.ErrUnexpectedEOF}
 	}

@@ -208,7 +208,7 @@ func (s *Store) Item(ctx context.Context, kind, district, name string) ([]byte, 
 	}
 
 	if knownTables != 0 && item.Tables != knownTables {
-		return nil, s.replaced(ctx)
+		return nil, s.handleReplacedTables(ctx)
 	}
 	return item.Value, nil
 }
@@ -251,10 +251,10 @@ func (s *Store) ifSameTables(statement string) string {
 	return statement
 }
 
-// replaced is called when an operation finds that the database's tables have been replaced, as by restoring a dump. It
+// handleReplacedTables is called when an operation finds that the database's tables have been replaced, as by restoring a dump. It
 // runs [Store.CheckServer], so that the engine can recover. It always returns an error that wraps errReconnecting,
 // which the operation should pass on to its caller.
-func (s *Store) replaced(ctx context.Context) error {
+func (s *Store) handleReplacedTables(ctx context.Context) error {
 	if err := s.CheckServer(ctx); err != nil && !errors.Is(err, errReconnecting) {
 		return fmt.Errorf("%w: %s", errReconnecting, err.Error())
 	}

@@ -12,9 +12,9 @@ type UploadedAttachment struct {
 	Size int64  `json:"size"` // the length of the file in bytes
 }
 
-// answerText formats the result of a successful command on a case. It confirms which journal entry was recorded,
+// commandResultText formats the result of a successful command on a case. It confirms which journal entry was recorded,
 // summarises the case's new state, and adds any warnings.
-func answerText(answer view.CommandResult, lang i18n.Lang) string {
+func commandResultText(answer view.CommandResult, lang i18n.Lang) string {
 	p := NewPrinter(lang)
 	status := p.Tr("Recorded")
 	if answer.Replayed {
@@ -31,5 +31,5 @@ func answerText(answer view.CommandResult, lang i18n.Lang) string {
 	return p.String()
 }
 
-// receivedAttachmentText formats an uploaded file as just its id, for use in a later command.
-func receivedAttachmentText(r UploadedAttachment, _ i18n.Lang) string { return r.ID + "\n" }
+// uploadedAttachmentText formats an uploaded file as just its id, for use in a later command.
+func uploadedAttachmentText(r UploadedAttachment, _ i18n.Lang) string { return r.ID + "\n" }

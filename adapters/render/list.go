@@ -22,7 +22,7 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 	case len(l.Cases) == 0:
 		return p.String() + p.Tr("There are no cases.\n")
 	case l.IsWorklist: // in one officer's list, the task and the due date matter more than the assignee
-		rows = p.taskRows(l.Cases)
+		rows = p.worklistRows(l.Cases)
 	default:
 		rows = p.caseRows(l.Cases)
 	}
@@ -71,9 +71,9 @@ func procedureCell(c *view.Case) string {
 	return truncate(c.Title, 40) + textIf(c.Subject != "", ": "+truncate(c.Subject, 40))
 }
 
-// taskRows returns the table for an officer's worklist, starting with its heading. The list can include cases that went
+// worklistRows returns the table for an officer's worklist, starting with its heading. The list can include cases that went
 // to a colleague automatically (view.WhyReturned). The officer may take these over but need not, so they come last.
-func (p *Printer) taskRows(list []view.ListedCase) [][]string {
+func (p *Printer) worklistRows(list []view.ListedCase) [][]string {
 	rows := [][]string{{
 		p.Tr("DUE"), p.Tr("CASE"), p.Tr("PROCEDURE"), p.Tr("DUTY"), p.Tr("WHY"),
 	}}

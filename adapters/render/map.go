@@ -165,7 +165,7 @@ func (s *mapSubject) drawPath(path procedure.Path) MapPath {
 	// times".
 	if path.Letter != "" {
 		if entries := s.entries(path); s.hasTransitions() {
-			drawn.Entries = s.moved(s.tr("%d {time|times}", entries), entries, view.Query{
+			drawn.Entries = s.transitionsLink(s.tr("%d {time|times}", entries), entries, view.Query{
 				Report: view.ReportFilter{To: path.Steps[0].Name},
 			})
 		}
@@ -238,12 +238,12 @@ func (s *mapSubject) casesURL(query view.Query) string {
 	return s.CasesURL(query)
 }
 
-// moved turns a count on the flowchart, such as "5 times", into a link to the cases that were counted. The text
+// transitionsLink turns a count on the flowchart, such as "5 times", into a link to the cases that were counted. The text
 // parameter is the label, and transitions is the number in it. The query selects the cases.
 //
 // A case can make the same transition twice, so the list may be shorter than the count. The label then becomes "5 times
 // in 3 cases". If the count is 0, or the map is drawn without links, the label is returned without a URL.
-func (s *mapSubject) moved(text string, transitions int, query view.Query) MapLink {
+func (s *mapSubject) transitionsLink(text string, transitions int, query view.Query) MapLink {
 	if transitions == 0 || s.CasesURL == nil {
 		return MapLink{Text: text}
 	}
@@ -429,7 +429,7 @@ func (s *mapSubject) ending(state *procedure.State) MapLink {
 	}
 
 	count := s.countTransitions(func(_ string, transition report.MapTransition) bool { return transition.To == state.Name })
-	link := s.moved(fmt.Sprint(count), count, view.Query{Report: view.ReportFilter{To: state.Name}})
+	link := s.transitionsLink(fmt.Sprint(count), count, view.Query{Report: view.ReportFilter{To: state.Name}})
 	link.Text = fmt.Sprintf("%s (%s)", title, link.Text)
 	return link
 }

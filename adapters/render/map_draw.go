@@ -206,7 +206,7 @@ func (d *pathDrawing) drawLine(line mapLine) {
 
 	// If there is a list of the cases that followed the arrow, link to it, with the tooltip as the link's name.
 	// Otherwise hide the arrow from screen readers.
-	taken := d.taken(line, d.describeLink(line.Link, line.count))
+	taken := d.casesLink(line, d.describeLink(line.Link, line.count))
 	element := "g"
 	attribute := `aria-hidden="true"`
 	if taken.URL != "" {
@@ -218,11 +218,11 @@ func (d *pathDrawing) drawLine(line mapLine) {
 	d.printf("</%s>", element)
 }
 
-// taken returns a hyperlink for an arrow in a process map. It leads to the list of cases that took the arrow's
+// casesLink returns a hyperlink for an arrow in a process map. It leads to the list of cases that took the arrow's
 // transition. The text parameter is the caption, such as "5 times". The URL is "" if no case took the transition, or if
 // [MapOptions.CasesURL] is nil.
-func (d *pathDrawing) taken(line mapLine, text string) MapLink {
-	return d.moved(text, line.count, view.Query{
+func (d *pathDrawing) casesLink(line mapLine, text string) MapLink {
+	return d.transitionsLink(text, line.count, view.Query{
 		Report: view.ReportFilter{From: line.from, To: line.To.Name, SentBack: line.SendsBack},
 	})
 }
@@ -314,7 +314,7 @@ func (d *pathDrawing) labelReturn(line mapLine) {
 
 	// If the arrow is a link, give its label the same link, but let keyboard navigation skip this duplicate. Labels
 	// without a link ignore the pointer.
-	returns := d.taken(line, d.tr("%d {return|returns}", line.count))
+	returns := d.casesLink(line, d.tr("%d {return|returns}", line.count))
 	if returns.URL != "" {
 		const link = `<a href="%s" tabindex="-1" pointer-events="auto"><title>%s</title>`
 		fmt.Fprintf(&d.texts, link, escape(returns.URL), escape(returns.Text))

@@ -72,7 +72,7 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 
 	// Check for a retry before checking for conflicts. A caller that got no response sends the change again, and must
 	// learn that it was committed. The case, the lease and the configuration log may all have changed since then.
-	first, err := b.replay(change, district)
+	first, err := b.findEarlierCommit(change, district)
 	if err != nil {
 		return store.Outcome{}, err
 	}
@@ -90,7 +90,7 @@ func (b *batch) decide(change *store.Change) (store.Outcome, error) {
 
 	// If the engine missed an earlier configuration change, it may have used outdated staff or calendars. It must then
 	// decide again.
-	knewConfigLog, err := b.knewConfigLog(change, district)
+	knewConfigLog, err := b.sawCurrentConfig(change, district)
 	if err != nil {
 		return store.Outcome{}, err
 	}
@@ -160,10 +160,10 @@ func (b *batch) cachedDistrict(name string) (*districtRow, error) {
 	return &district, nil
 }
 
-// replay detects a change that has already been committed, as when a caller retries a command. It returns the journal
+// findEarlierCommit detects a change that has already been committed, as when a caller retries a command. It returns the journal
 // entry that the first attempt wrote, which has the same command ID. It returns nil if the ID is new, or if the change
 // has no command ID.
-func (b *batch) replay(change *store.Change, district *districtRow) (*store.Record, error) {
+func (b *batch) findEarlierCommit(change *store.Change, district *districtRow) (*store.Record, error) {
 	command := change.Command()
 	if command == uuid.Nil {
 		return nil, nil
@@ -182,13 +182,13 @@ func (b *batch) replay(change *store.Change, district *districtRow) (*store.Reco
 	return &first, err
 }
 
-// knewConfigLog reports whether the engine knew the district's configuration, such as staff and calendars, when it
+// sawCurrentConfig reports whether the engine knew the district's configuration, such as staff and calendars, when it
 // decided on a change to a case. The engine must have read every configuration record that is dated before the change's
 // last entry. The number of records that it had read is change.ConfigLog.
 //
 // A restore from a backup begins a new "epoch". The result is always false for a change that was decided in another
 // epoch.
-func (b *batch) knewConfigLog(change *store.Change, district *districtRow) (bool, error) {
+func (b *batch) sawCurrentConfig(change *store.Change, district *districtRow) (bool, error) {
 	if !change.Epoch.Equal(district.EpochAt.Time) {
 		return false, nil
 	}

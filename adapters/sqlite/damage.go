@@ -16,10 +16,10 @@ import (
 var ErrDamaged = fmt.Errorf("%w, or is damaged", errOverwritten)
 
 // [Store.WatchFile] checks the file every checkInterval, or sooner if a statement reports corruption. It waits at least
-// checkRest between two checks.
+// minCheckPause between two checks.
 const (
 	checkInterval = 24 * time.Hour
-	checkRest     = time.Minute
+	minCheckPause = time.Minute
 )
 
 // WatchFile monitors the database file for corruption until ctx ends, and then returns nil. A server runs it in a
@@ -44,7 +44,7 @@ func (s *Store) WatchFile(ctx context.Context) error {
 			default:
 				lastPassed = time.Now()
 			}
-			pause = checkRest
+			pause = minCheckPause
 		}
 
 		select {

@@ -60,7 +60,7 @@ func (s *Store) checkSchema(ctx context.Context) error {
 	if err := s.get(ctx, &applied, sqlVersion); err != nil {
 		return err
 	}
-	want, err := ownSchema(ctx, s.migrations, applied)
+	want, err := expectedSchema(ctx, s.migrations, applied)
 	if err != nil {
 		return translate(err)
 	}
@@ -85,10 +85,10 @@ func (s *Store) checkSchema(ctx context.Context) error {
 	return nil
 }
 
-// ownSchema returns the schema that a database should have, by running the migrations on an empty database in memory.
+// expectedSchema returns the schema that a database should have, by running the migrations on an empty database in memory.
 // The applied parameter is the number of migrations to run. It may be less than the total, because a file that is
 // opened read-only is not migrated.
-func ownSchema(ctx context.Context, steps sqlstore.Migrations, applied int64) ([]schemaObject, error) {
+func expectedSchema(ctx context.Context, steps sqlstore.Migrations, applied int64) ([]schemaObject, error) {
 	if err := sqlstore.CheckVersion(applied, steps.Count()); err != nil {
 		return nil, err
 	}

@@ -91,7 +91,7 @@ func (w *witness) run(ctx context.Context, files []string) error {
 // database.
 func (w *witness) collect(ctx context.Context, files []string) error {
 	if len(files) > 0 {
-		return w.keepFiles(files)
+		return w.saveFromFiles(files)
 	}
 	if w.from == "" {
 		return w.repeat(ctx, w.takeFromDatabase)
@@ -235,9 +235,9 @@ func takeCheckpoint(ctx context.Context, from checkpointSource, archive folder.C
 // enough for the checkpoints of all districts in a country.
 const maxCheckpointText = 8 << 20
 
-// keepFiles reads checkpoints (signed hashes of a district's logs) from the given files, saves them in w.folder, and
+// saveFromFiles reads checkpoints (signed hashes of a district's logs) from the given files, saves them in w.folder, and
 // prints the results. If any file cannot be read or parsed, nothing is saved.
-func (w *witness) keepFiles(files []string) error {
+func (w *witness) saveFromFiles(files []string) error {
 	var checkpoints []checkpoint.Signed
 	for _, name := range files {
 		text, err := w.readAtMost(name, maxCheckpointText)

@@ -32,7 +32,7 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 		if err != nil {
 			return err
 		}
-		divideOpen(district, open.Cases)
+		countOpenByStatus(district, open.Cases)
 
 		// Details is needed to fill in Delay.
 		overdue, err := client.Cases(ctx, view.Query{Open: true, AnyOverdue: true, Details: true})
@@ -49,9 +49,9 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 	return nil
 }
 
-// divideOpen counts how many of a district's open cases are being worked on, waiting or suspended, and stores the
+// countOpenByStatus counts how many of a district's open cases are being worked on, waiting or suspended, and stores the
 // counts in district. It counts only applications, and not the requests that offices send to each other.
-func divideOpen(district *report.DistrictCount, open []view.ListedCase) {
+func countOpenByStatus(district *report.DistrictCount, open []view.ListedCase) {
 	var working, waiting, suspended int
 	for _, c := range open {
 		switch {

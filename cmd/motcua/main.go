@@ -26,7 +26,7 @@ var program = cli.Program{
 			if showsVersion {
 				return app.printVersion(cmd, nil)
 			}
-			return app.runWithoutVerb(cmd)
+			return app.runWithoutSubcommand(cmd)
 		}
 
 		root.Long = app.Tr(`motcua is a workflow engine for public administration, with SLA deadlines in working time and a

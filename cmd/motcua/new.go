@@ -30,7 +30,7 @@ type starterFunc func(name, calendar string, isPlain bool) (text []byte, next st
 
 // procedureNewCmd builds `motcua procedure new`, which writes a commented starter procedure that passes lint.
 func procedureNewCmd(app *app) *cobra.Command {
-	return app.newStarterVerb(app.Tr("Create NAME.yaml with a starter procedure"),
+	return app.newStarterCommand(app.Tr("Create NAME.yaml with a starter procedure"),
 		func(name, _ string, isPlain bool) ([]byte, string, error) {
 			if isPlain {
 				return procedures.PlainSkeleton(name), "procedure lint ", nil
@@ -77,7 +77,7 @@ func calendarNewCmd(app *app) *cobra.Command {
 // The built-in procedures do not suit other countries. To get an English file for another country, the user must first
 // put a procedure in the folder.
 func districtNewCmd(app *app) *cobra.Command {
-	return app.newStarterVerb(app.Tr("Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
+	return app.newStarterCommand(app.Tr("Create NAME.yaml with a starter district that uses the procedures and calendar in this folder"),
 		func(name, calendar string, isPlain bool) ([]byte, string, error) {
 			definitions := proceduresInFolder()
 			if !isPlain {
@@ -103,13 +103,13 @@ func proceduresInFolder() (found []*procedure.Definition) {
 	return found
 }
 
-// newStarterVerb builds a "new NAME" subcommand that writes a starter file, such as `motcua procedure new`. The short
+// newStarterCommand builds a "new NAME" subcommand that writes a starter file, such as `motcua procedure new`. The short
 // parameter is the subcommand's one-line help.
 //
 // The file's content depends on the country, which is inferred from a working calendar. The subcommand uses the
 // calendar named by --calendar, or else a calendar in the current folder, or else Viet Nam's. If neither the country
 // nor the user's language is Vietnamese, it asks the starter function for a plain English file.
-func (a *app) newStarterVerb(short string, starter starterFunc) *cobra.Command {
+func (a *app) newStarterCommand(short string, starter starterFunc) *cobra.Command {
 	var chosen string
 	cmd := a.newFileCommand(short, func(name string) ([]byte, string, error) {
 		cal, err := loadCalendar(cmp.Or(chosen, calendarInFolder(), "vietnam"))

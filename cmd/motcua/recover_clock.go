@@ -60,6 +60,6 @@ func confirmClock(ctx context.Context, sess *session, args []string) error {
 		return err
 	}
 
-	sess.warnUnsettled(sess.engine.RunOnce(ctx))
+	sess.warnOfBackgroundError(sess.engine.RunOnce(ctx))
 	return app.Print(doc)
 }

@@ -41,16 +41,16 @@ func (x *adopter) checkStandard(ctx context.Context, std *standard) error {
 		x.note("%v", warning)
 	}
 	x.checkOverrides(std, check.Overrides)
-	x.checkHidden(std, &check)
+	x.checkNotSuperseded(std, &check)
 	return nil
 }
 
-// checkHidden refuses a request to put one procedure version in force, if a higher version would override it in every
+// checkNotSuperseded refuses a request to put one procedure version in force, if a higher version would override it in every
 // district. The caller probably wants to roll back, which requires withdrawing the higher version instead.
 //
 // It is called once for each affected province or independent district, and stores its finding in std.hidesSubject. It
 // refuses the request only when that field is true for all of them.
-func (x *adopter) checkHidden(std *standard, check *districts.DraftCheck) {
+func (x *adopter) checkNotSuperseded(std *standard, check *districts.DraftCheck) {
 	if x.req.Withdraw || x.isList() {
 		return
 	}
@@ -171,7 +171,7 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 	after := x.req.Calendar.Data()
 	format := current.Zone().FormatDate
 
-	if day := current.DateOf(start); std.hasClock() && !x.req.Calendar.Covers(day) {
+	if day := current.DateOf(start); std.hasClockStarted() && !x.req.Calendar.Covers(day) {
 		return errs.New(errs.ErrInvalid, "%v does not cover the date %s", x.subjectText(), format(day))
 	}
 	if day := max(before.From, after.From); !current.Midnight(day).Equal(x.req.Calendar.Midnight(day)) {

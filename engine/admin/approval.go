@@ -68,7 +68,7 @@ func (c Client) Approval(ctx context.Context) (Approval, error) {
 		return Approval{}, err
 	}
 	doc, _, err := call.approval(ctx)
-	return doc, cmp.Or(err, call.unlessOperatorMisses())
+	return doc, cmp.Or(err, call.unreachableDistrictsError())
 }
 
 // Approve confirms that this database is the one in use. Approval is needed after the database was restored or
@@ -126,13 +126,13 @@ func (c Client) Approve(ctx context.Context, base string) (Approval, error) {
 		doc.Epochs[i].AwaitsApproval = false
 	}
 	doc.IsDone = len(waiting) > 0
-	return doc, call.unlessOperatorMisses()
+	return doc, call.unreachableDistrictsError()
 }
 
-// unlessOperatorMisses tells the server's operator that a call has skipped some districts because they were
+// unreachableDistrictsError tells the server's operator that a call has skipped some districts because they were
 // unreachable. It returns an ErrUnavailable that names those districts. It returns nil if all districts responded, or
 // if the caller is not the operator.
-func (c *call) unlessOperatorMisses() error {
+func (c *call) unreachableDistrictsError() error {
 	var names []string
 	for _, m := range c.MissingDistricts() {
 		names = append(names, m.District)

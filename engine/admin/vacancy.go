@@ -104,7 +104,7 @@ func (f *vacancyFinder) lacking(
 	ctx context.Context, district string, org *organisation.View, procedure string, need source.RoleNeed,
 ) (lacking []string, err error) {
 	if need.Office == "" {
-		if f.isStaffed(org, org.BoundUnits(procedure, need.Role), need) && !f.isBarred(org, procedure, need) {
+		if f.isStaffed(org, org.BoundUnits(procedure, need.Role), need) && !f.violatesSeparation(org, procedure, need) {
 			return nil, nil
 		}
 		return []string{district}, nil
@@ -160,10 +160,10 @@ func (f *vacancyFinder) isStaffed(org *organisation.View, units []string, need s
 	return len(units) > 0 && len(need.Staffing.VacantUnits(need.Role, units, atWork)) == 0
 }
 
-// isBarred reports whether a separation-of-duties rule cannot be met with the available staff. Such a rule requires
+// violatesSeparation reports whether a separation-of-duties rule cannot be met with the available staff. Such a rule requires
 // different people to act in the roles need.ApartFrom and need.Role, for example to draft and to approve. The result is
 // true if both roles have staff, but no two different people can fill them.
-func (f *vacancyFinder) isBarred(org *organisation.View, procedure string, need source.RoleNeed) bool {
+func (f *vacancyFinder) violatesSeparation(org *organisation.View, procedure string, need source.RoleNeed) bool {
 	if need.ApartFrom == "" {
 		return false
 	}

@@ -193,7 +193,7 @@ func checkReopenedEntry(c *Case, e *journal.Entry) string {
 		return final
 	}
 
-	// The snapshot may have been discarded, as after a migration; see correctWaits.
+	// The snapshot may have been discarded, as after a migration; see correctRollbackSnapshots.
 	before := c.snapshotFor(e)
 	if before == nil || e.TakesBack != before.Seq+1 {
 		return final
@@ -310,10 +310,10 @@ func (c *Case) valuesNamed(others []journal.FieldValue) (values []journal.FieldV
 	return values
 }
 
-// rememberWait saves a snapshot of c just before c leaves a state in which it received answers from child cases. If one
+// saveRollbackSnapshot saves a snapshot of c just before c leaves a state in which it received answers from child cases. If one
 // of those children is reopened later, its answer no longer holds, and c can be rolled back to the snapshot. The
 // snapshot is stored in the Wait field of each of those children.
-func (c *Case) rememberWait() {
+func (c *Case) saveRollbackSnapshot() {
 	var snapshot *Case // made only when needed, and shared by the children
 	for i := range c.Children {
 		child := &c.Children[i]
@@ -332,13 +332,13 @@ func (c *Case) rememberWait() {
 	}
 }
 
-// correctWaits applies e, a correction or a migration, to the snapshots in [Child.Wait]. The case can be rolled back to
+// correctRollbackSnapshots applies e, a correction or a migration, to the snapshots in [Child.Wait]. The case can be rolled back to
 // one of those snapshots if a child case is reopened.
 //
 // A correction of data is applied to the snapshots, so that a rollback does not bring the wrong values back. But some
 // entries make the snapshots' due dates wrong: a migration, a corrected time of receipt, or a change to any timer
 // except the step timer. The snapshots are then discarded, and a rollback is no longer possible.
-func (c *Case) correctWaits(e *journal.Entry) {
+func (c *Case) correctRollbackSnapshots(e *journal.Entry) {
 	changesTimer := func(change sla.Change) bool { return change.Timer != sla.StepTimer }
 	preventsReturn := e.Kind != journal.Corrected || slices.ContainsFunc(e.TimerChanges, changesTimer)
 

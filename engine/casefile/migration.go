@@ -41,7 +41,7 @@ func checkMigrationEntry(c *Case, e *journal.Entry) string {
 		if isMigration != (change.Kind == sla.Migrate) {
 			return "migrates a timer without its case, or changes one otherwise in a migration"
 		}
-		if isMigration && movesSettledDue(c.Timer(change.Timer), change) {
+		if isMigration && rewritesFinishedTimer(c.Timer(change.Timer), change) {
 			return "moves a due date that has passed or was met"
 		}
 	}
@@ -57,10 +57,10 @@ func checkMigrationEntry(c *Case, e *journal.Entry) string {
 	return ""
 }
 
-// movesSettledDue reports whether the given change would rewrite the past of timer t. A migration to another version of
+// rewritesFinishedTimer reports whether the given change would rewrite the past of timer t. A migration to another version of
 // the procedure must not do that. A change rewrites the past if it clears an expiry, or if it alters the limit or due
 // date of an expired or stopped timer. The result is false if t is nil.
-func movesSettledDue(t *sla.Timer, change *sla.Change) bool {
+func rewritesFinishedTimer(t *sla.Timer, change *sla.Change) bool {
 	if t == nil {
 		return false
 	}

@@ -63,7 +63,7 @@ func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 		l.OriginalDues = inheritedOriginalDues(c.Predecessor.OriginalDues)
 	}
 
-	move := journal.Postponement{Entry: e.Seq, AttestedBy: l.vouch(c, e)}
+	move := journal.Postponement{Entry: e.Seq, AttestedBy: l.attesterOf(c, e)}
 	if move.AttestedBy == journal.AttestedByProcedure && !l.waitDue.IsZero() {
 		move.WaitDue = l.waitDue
 		move.WaitEnded = e.EffectiveAt()
@@ -118,7 +118,7 @@ func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move jour
 	}
 }
 
-// vouch returns the attester of entry e: the party who can confirm that what e records really happened. This matters if
+// attesterOf returns the attester of entry e: the party who can confirm that what e records really happened. This matters if
 // e postpones a due date, because the office gains from the postponement. The attester is:
 //
 //   - the applicant, if they acted personally, and not with the code on the receipt, which the office knows too;
@@ -128,7 +128,7 @@ func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move jour
 //
 // An automatic transition that immediately follows a command or a child case's answer has the same attester as that
 // cause. vouch remembers the cause's attester in l.cause.
-func (l *OriginalDueLedger) vouch(c *Case, e *journal.Entry) journal.Attester {
+func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attester {
 	attester := journal.AttestedByOffice
 	isConsequence := e.Actor == journal.Engine && e.At.Equal(l.causeAt) && (e.IsTransition() || e.Kind == journal.Supplied)
 	endsWaitForDate := e.Kind == journal.Moved && !l.waitDue.IsZero() && !e.EffectiveAt().Before(l.waitDue)

@@ -160,7 +160,7 @@ func (c *Case) correctGranted(timer *sla.Timer, change *sla.Change) {
 	if isRemoved := change.Added == (calendar.Limit{}); isRemoved {
 		removed := *granted
 		c.Fold.Granted = slices.Delete(c.Fold.Granted, index, index+1)
-		c.giveTransitionBack(&removed)
+		c.uncountTransition(&removed)
 		return
 	}
 
@@ -168,19 +168,19 @@ func (c *Case) correctGranted(timer *sla.Timer, change *sla.Change) {
 	if granted.Gained.Unit.Kind() == timer.Limit.Unit.Kind() {
 		granted.Gained.N += change.Limit.N - timer.Limit.N
 	} else {
-		// The limit has since been converted to another unit, so only the granted amount is known; see withoutGain in
+		// The limit has since been converted to another unit, so only the granted amount is known; see withoutExtension in
 		// package decider.
 		granted.Gained = change.Added
 	}
 }
 
-// giveTransitionBack is called after a correction has removed an extension of a timer. A procedure can limit how often
-// the extending transition is made, and a mistake should not use up that allowance. giveTransitionBack therefore
+// uncountTransition is called after a correction has removed an extension of a timer. A procedure can limit how often
+// the extending transition is made, and a mistake should not use up that allowance. uncountTransition therefore
 // subtracts one from the transition's count.
 //
 // It does nothing if the same entry still extends another timer. It also does nothing if the removed time was never
 // counted here, because it was inherited from a voided case or was only a side effect of another extension.
-func (c *Case) giveTransitionBack(removed *GrantedTime) {
+func (c *Case) uncountTransition(removed *GrantedTime) {
 	isOfSameTransition := func(granted GrantedTime) bool { return granted.Seq == removed.Seq && !granted.IsFollow }
 	isInherited := removed.state == ""
 	if removed.IsFollow || isInherited || slices.ContainsFunc(c.Fold.Granted, isOfSameTransition) {

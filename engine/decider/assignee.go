@@ -129,7 +129,7 @@ func (d *env) pickUnit(key string, bound []string, named, last, role string, cho
 	case len(bound) == 0:
 		return "", refuse(textUnbound(title))
 	case named != "" && !slices.Contains(bound, named):
-		return "", blame(refuse(textNotBound(d.unitTitle(named), title)), key, casefile.Invalid)
+		return "", withFieldError(refuse(textNotBound(d.unitTitle(named), title)), key, casefile.Invalid)
 	case len(bound) == 1:
 		return bound[0], nil
 	case named != "":
@@ -139,5 +139,5 @@ func (d *env) pickUnit(key string, bound []string, named, last, role string, cho
 	case choice.isAutomatic, d.cmd.Actor == journal.Applicant:
 		return bound[0], nil
 	}
-	return "", blame(refuse(textNameOne(title)), key, casefile.Missing)
+	return "", withFieldError(refuse(textNameOne(title)), key, casefile.Missing)
 }

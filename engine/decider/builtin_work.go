@@ -156,7 +156,7 @@ func (d *env) checkAssignee(now time.Time) error {
 	if back := BackAtWork(d.view, d.cal, officer, now); !back.IsZero() {
 		present := d.presentOfficers(now)
 		reason := textAway(officer, d.cal.Zone().Format(back, "{date} 15:04"), present)
-		return blame(withUntil(d.refuseWithNames(casefile.CodeAway, reason, present...), back), casefile.OfficerName, casefile.Invalid)
+		return withFieldError(withUntil(d.refuseWithNames(casefile.CodeAway, reason, present...), back), casefile.OfficerName, casefile.Invalid)
 	}
 	return nil
 }
@@ -249,9 +249,9 @@ func (d *env) forwardAssignee() (journal.Assignee, error) {
 
 	refusal := d.refuse(casefile.CodeNameTheUnit, textBadForward(d.unitTitle(unit)), allowed...)
 	if unit == "" {
-		return journal.Assignee{}, blame(refusal, casefile.UnitName, casefile.Missing)
+		return journal.Assignee{}, withFieldError(refusal, casefile.UnitName, casefile.Missing)
 	}
-	return journal.Assignee{}, blame(refusal, casefile.UnitName, casefile.Invalid)
+	return journal.Assignee{}, withFieldError(refusal, casefile.UnitName, casefile.Invalid)
 }
 
 // rolesToForwardTo returns the roles whose units may receive a case that is forwarded in state. The role that owns the

@@ -222,7 +222,7 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 		// Without it, the command is handled as an ordinary correction and refused, because only an officer may request
 		// a correction.
 		if d.cmd.Passed != nil {
-			return true, d.takePassed(now)
+			return true, d.applyPassedCorrection(now)
 		}
 	case journal.EventExclude:
 		if d.cmd.Actor == journal.Parent { // only a parent case passes on an exclusion; one from Engine must be refused
@@ -255,7 +255,7 @@ func (d *decider) childEnded(now time.Time) error {
 	child := d.c.Child(end.Case)
 
 	// The ending may be recorded already, or the message that the child was reopened may have arrived before this one.
-	isRepeated := !child.Open() || d.cmd.Sender.isBefore(child.Heard)
+	isRepeated := !child.Open() || d.cmd.Sender.isOutdated(child.Heard)
 	// end.Event is set if the child ended because this case told it to stop. But if this case is open and still wants
 	// the answer, it must have been reopened since. The child is then about to be reopened too, so ignore its ending.
 	isRecallUndone := end.Event != "" && !d.c.Ended() && d.c.IsCurrent(child)
@@ -367,7 +367,7 @@ func (d *decider) parentEnded(now time.Time) error {
 	}
 	// The child may have been notified already, or the message that the parent was reopened may have arrived before
 	// this one.
-	if d.c.Notified || d.cmd.Sender.isBefore(d.c.Fold.ParentHeard) {
+	if d.c.Notified || d.cmd.Sender.isOutdated(d.c.Fold.ParentHeard) {
 		return nil
 	}
 

@@ -66,7 +66,7 @@ func (d *decider) addressOf(declared *procedure.Child, choice unitChoice) (distr
 	case declared.At == "": // the child opens in this district, and its own procedure determines the unit
 		return d.c.District, "", nil
 	case declared.IsAtField:
-		return d.placeOf(declared), "", nil
+		return d.districtInField(declared), "", nil
 	case declared.IsRequest() && !hasUnits:
 		// No unit has the office's role, so this case's own unit acts for the office. That is impossible for a child
 		// with a procedure of its own, which pickUnitToAsk refuses below.
@@ -84,10 +84,10 @@ func (d *decider) addressOf(declared *procedure.Child, choice unitChoice) (distr
 	return d.c.District, bound, nil
 }
 
-// placeOf returns the district to which a request must go, when the procedure takes that district from a field of the
-// case. The field's name is declared.At. placeOf returns "" if the field is unset, or if it has the value "other",
+// districtInField returns the district to which a request must go, when the procedure takes that district from a field of the
+// case. The field's name is declared.At. districtInField returns "" if the field is unset, or if it has the value "other",
 // which means an office outside the system.
-func (d *decider) placeOf(declared *procedure.Child) string {
+func (d *decider) districtInField(declared *procedure.Child) string {
 	if place := d.facts.Value(declared.At).Text; place != procedure.OtherDistrict {
 		return place
 	}

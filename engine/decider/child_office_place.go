@@ -8,13 +8,13 @@ import (
 // A procedure can send a request to whichever district a field of the case names. This file redirects such requests
 // when that field changes.
 
-// followPlaces sends requests to the right office after the field that names the office's district has changed. For
+// redirectRequests sends requests to the right office after the field that names the office's district has changed. For
 // example, a procedure may ask the district in which the land lies, and an officer may correct that district.
 //
-// followPlaces emits one entry that recalls the old requests and makes new requests, or no entry if nothing has
+// redirectRequests emits one entry that recalls the old requests and makes new requests, or no entry if nothing has
 // changed. The current step passes to the new office too, even if the case's own unit had been acting for the old
 // office.
-func (d *decider) followPlaces() error {
+func (d *decider) redirectRequests() error {
 	state := d.m.State(d.c.State)
 	steps := state.Request()
 	// steps is the request that gives this state's work to another office, or nil if there is none. It is redirected
@@ -78,7 +78,7 @@ func (d *decider) misdirectedOpinions() (all []*procedure.Child) {
 		}
 
 		declared := declaration(d.m, child)
-		isMisdirected := declared.IsAtField && d.placeOf(declared) != d.c.AddresseeOf(i)
+		isMisdirected := declared.IsAtField && d.districtInField(declared) != d.c.AddresseeOf(i)
 		if isMisdirected && !d.isDecided() {
 			all = append(all, declared)
 		}

@@ -302,10 +302,10 @@ func (d *env) laterDue(date calendar.Date, than time.Time) (time.Time, error) {
 		return time.Time{}, err
 	}
 	if due.IsZero() {
-		return time.Time{}, blame(d.refuse(casefile.CodeTimer, textDateOutsideCalendar, casefile.RequestDue), casefile.RequestDue, casefile.Invalid)
+		return time.Time{}, withFieldError(d.refuse(casefile.CodeTimer, textDateOutsideCalendar, casefile.RequestDue), casefile.RequestDue, casefile.Invalid)
 	}
 	if !due.After(than) {
-		return time.Time{}, blame(d.refuse(casefile.CodeTimer, textDateNotLater(d.minute(than)), casefile.RequestDue), casefile.RequestDue, casefile.Invalid)
+		return time.Time{}, withFieldError(d.refuse(casefile.CodeTimer, textDateNotLater(d.minute(than)), casefile.RequestDue), casefile.RequestDue, casefile.Invalid)
 	}
 	return due, nil
 }

@@ -26,7 +26,7 @@ func (d *decider) resolveLimit(draft *journal.Entry, declared *procedure.Child, 
 
 	start := draft.At    // the child is opened at this time, even if draft is backdated
 	if limit.IsShare() { // a fraction of this case's total time, so convert it to working minutes here
-		limit = d.allowedOf(limit, d.draftTimer(draft, d.m.TotalName()), start)
+		limit = d.limitOfShare(limit, d.draftTimer(draft, d.m.TotalName()), start)
 	}
 	if step := d.draftTimer(draft, sla.StepTimer); declared.IsSteps() && !step.Balance.IsZero() {
 		limit = step.Limit

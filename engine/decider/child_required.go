@@ -96,7 +96,7 @@ func (d *decider) followFacts() error {
 
 	d.setFacts(nil, "", d.c.At)
 	d.setView(d.c.At)
-	if err := d.followPlaces(); err != nil {
+	if err := d.redirectRequests(); err != nil {
 		return err
 	}
 	// Once the case is decided, an opinion could change nothing.

@@ -141,7 +141,7 @@ func (d *env) pickUnitToAsk(ch *procedure.Child, choice unitChoice) (string, err
 		objector := d.unitTitle(units[0])
 		reason := i18n.T("%s has objected, and only that unit can withdraw its objection; ask that unit again", objector)
 		refusal := withArg(d.refuse(casefile.CodeNameTheUnit, reason, units...), "role", ch.At)
-		return "", blame(refusal, casefile.UnitPrefix+ch.Name, casefile.Invalid)
+		return "", withFieldError(refusal, casefile.UnitPrefix+ch.Name, casefile.Invalid)
 	}
 
 	// If the case returns to another office's steps, default to the unit that performed them before. An opinion has no

@@ -196,9 +196,9 @@ type Sender struct {
 	Seq  int64 // 0 if it is not known
 }
 
-// isBefore reports whether a message from s is a repeat or out of date, given the sequence number of the last message
+// isOutdated reports whether a message from s is a repeat or out of date, given the sequence number of the last message
 // recorded from the same case. It returns false if s.Seq is unknown.
-func (s Sender) isBefore(lastRecorded int64) bool { return 0 < s.Seq && s.Seq <= lastRecorded }
+func (s Sender) isOutdated(lastRecorded int64) bool { return 0 < s.Seq && s.Seq <= lastRecorded }
 
 // NoticeReply tells a parent case how its child case reacted to being told that the parent has ended or no longer needs
 // it. Case is the child's id. Event is the transition that the child took, or "" if the child continues on its own.

@@ -101,7 +101,7 @@ func ordinaryCommandOf(entry *journal.Entry) *Command {
 		Unit:            namedUnit(entry),
 		District:        entry.TransferredTo.District,
 		Officer:         namedOfficer(entry),
-		AssignedOfficer: chosenAssignee(entry),
+		AssignedOfficer: autoAssignedOfficer(entry),
 		Answer:          entry.Answer,
 		Request:         entry.Request,
 		Lacks:           entry.Lacks,

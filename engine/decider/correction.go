@@ -57,7 +57,7 @@ func ruleOf(event string) correctionRule {
 			mayAsk:  (*env).receivedOrHolds,
 			needs:   correctNeeds,
 			fields:  (*env).extensionFields,
-			isMinor: (*env).decidesNothing,
+			isMinor: (*env).isMinorCorrection,
 			take:    (*decider).correct,
 		}
 
@@ -86,7 +86,7 @@ func ruleOf(event string) correctionRule {
 			check:   checkReceiveEarlier,
 			mayAsk:  (*env).mayCorrectReceipt,
 			fields:  (*env).receiptFields,
-			isMinor: (*env).needsNoHead,
+			isMinor: (*env).isMinorBacklog,
 			take:    (*decider).receiveEarlier,
 		}
 	}
@@ -252,7 +252,7 @@ func (d *env) draftConfirmation(e *journal.Entry) error {
 
 	// If Child is set, this is the engine's request to roll the case back, made because that child case was reopened.
 	// The request is recorded as a reopening, which checkAdmits would refuse in an open case. So leave the checks to
-	// returnToWait.
+	// confirmRollback.
 	if pending.Child != "" {
 		return nil
 	}

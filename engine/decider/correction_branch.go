@@ -151,12 +151,12 @@ func (d *env) choosesOtherwise(transition casefile.PastTransition) bool {
 		return false
 	}
 
-	wrong := d.asAt(transition, transition.Seen)
+	wrong := d.beforeTransition(transition, transition.Seen)
 	taken, err := wrong.chooseRoute(declared, nil, transition.At)
 	if err != nil { // the transition was made under the guards of another procedure version
 		return false
 	}
-	right := d.asAt(transition, transition.Right)
+	right := d.beforeTransition(transition, transition.Right)
 	way, err := right.chooseRoute(declared, nil, transition.At)
 	if err != nil {
 		return true
@@ -175,10 +175,10 @@ func (d *env) choosesOtherwise(transition casefile.PastTransition) bool {
 	})
 }
 
-// asAt returns a decider for evaluating the guards of a past transition again, with the given values. The decider works
+// beforeTransition returns a decider for evaluating the guards of a past transition again, with the given values. The decider works
 // on a copy of the case. The copy has the state, the visit and event counts, and the ended child cases that the case
 // had just before the transition.
-func (d *env) asAt(transition casefile.PastTransition, given *casefile.Values) *decider {
+func (d *env) beforeTransition(transition casefile.PastTransition, given *casefile.Values) *decider {
 	then := d.fork()
 	then.cmd = &Command{Event: transition.Event}
 

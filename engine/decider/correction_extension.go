@@ -56,7 +56,7 @@ func (d *decider) draftExtensions(e *journal.Entry) error {
 		// The command may give a due date instead of an amount. Record the amount that leads to that date, so that the
 		// head confirms exactly what the preview showed.
 		if amount.Until != 0 {
-			timer, err := d.withoutGain(d.c.Timer(amount.Timer), granted)
+			timer, err := d.withoutExtension(d.c.Timer(amount.Timer), granted)
 			if err != nil {
 				return err
 			}
@@ -115,10 +115,10 @@ func (d *decider) correctExtension(draft *journal.Entry, corrected journal.Corre
 	}
 	if corrected.New == granted.Added {
 		refusal := withArg(d.refuse(casefile.CodeNeeds, textUnchanged(title), name), "problem", "unchanged")
-		return blame(refusal, casefile.ExtendPrefix+name, casefile.Invalid)
+		return withFieldError(refusal, casefile.ExtendPrefix+name, casefile.Invalid)
 	}
 
-	timer, err := d.withoutGain(d.c.Timer(name), granted)
+	timer, err := d.withoutExtension(d.c.Timer(name), granted)
 	if err != nil {
 		return err
 	}
@@ -143,10 +143,10 @@ func (d *decider) correctExtension(draft *journal.Entry, corrected journal.Corre
 	return d.addCorrectedExtension(draft, &timer, granted.Seq, corrected.New)
 }
 
-// withoutGain returns a copy of timer t with the given extension subtracted from its limit. For example, if the
+// withoutExtension returns a copy of timer t with the given extension subtracted from its limit. For example, if the
 // extension raised a limit from 10 days to 13, the copy's limit is 10 days. The limit never drops below 1 unit, and the
 // copy's due date is not recalculated.
-func (d *decider) withoutGain(t *sla.Timer, granted *casefile.GrantedTime) (sla.Timer, error) {
+func (d *decider) withoutExtension(t *sla.Timer, granted *casefile.GrantedTime) (sla.Timer, error) {
 	timer := *t
 	units := granted.Gained.N
 
@@ -200,7 +200,7 @@ func (d *decider) followAgain(draft *journal.Entry, seq int64) error {
 	if followed == nil {
 		return nil
 	}
-	step, err := d.withoutGain(d.stepInDraft(draft), followed)
+	step, err := d.withoutExtension(d.stepInDraft(draft), followed)
 	if err != nil {
 		return err
 	}
@@ -258,7 +258,7 @@ func (d *decider) gainOfStep(
 		return calendar.Limit{}, nil
 	}
 
-	timer, err := d.withoutGain(d.c.DeclaredTimer(granted.Timer), granted)
+	timer, err := d.withoutExtension(d.c.DeclaredTimer(granted.Timer), granted)
 	if err != nil {
 		return calendar.Limit{}, err
 	}

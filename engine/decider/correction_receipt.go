@@ -211,12 +211,12 @@ func (d *env) isBacklog(e *journal.Entry) bool {
 	return !goesFurtherBack && d.isBacklogOpen(stated, d.c.Opened)
 }
 
-// needsNoHead reports whether e, a correction of the time of receipt, takes effect without a head's confirmation. Such
+// isMinorBacklog reports whether e, a correction of the time of receipt, takes effect without a head's confirmation. Such
 // a correction could hide the office's own delay, so only backlog is exempt.
 //
 // Backlog means applications that were received before the district adopted the procedure. Their time of receipt may be
 // corrected once without confirmation, within backlogWithin of the adoption.
-func (d *env) needsNoHead(e *journal.Entry) bool {
+func (d *env) isMinorBacklog(e *journal.Entry) bool {
 	isFirstStatement := d.c.Pending == nil && d.c.Arrived.Equal(d.c.Opened)
 	return isFirstStatement && d.isBacklog(e) && d.isBacklogOpen(e.Correction.Stated, e.At)
 }

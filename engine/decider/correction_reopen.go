@@ -101,7 +101,7 @@ func (d *env) mayReopen(officer string) bool {
 // the reopening on a copy of the case.
 func (d *decider) reopen(e *journal.Entry) error {
 	if e.Child.ID != "" { // the engine requested this rollback, because that child case was reopened
-		return d.returnToWait(e)
+		return d.confirmRollback(e)
 	}
 	now := e.At
 	stated := e.Correction.Stated

@@ -68,10 +68,10 @@ func (d *decider) childReopened(now time.Time) error {
 	return d.emit(e)
 }
 
-// askToReturn asks the unit's head whether to roll the case back, by emitting a correction request. It is called when
+// requestRollback asks the unit's head whether to roll the case back, by emitting a correction request. It is called when
 // the case has acted on the answer of its child case ch, and that child has since been reopened. The rollback would
 // return the case to where it was when ch ended.
-func (d *decider) askToReturn(ch *casefile.Child) error {
+func (d *decider) requestRollback(ch *casefile.Child) error {
 	e := d.draft(d.c.At, journal.CorrectionRequested)
 	e.Event = journal.EventReopen
 	e.Child.ID = ch.ID
@@ -79,10 +79,10 @@ func (d *decider) askToReturn(ch *casefile.Child) error {
 	return d.emit(e)
 }
 
-// returnToWait rolls the case back to where it was when the child case e.Child.ID ended. It is called when a head
-// confirms the rollback that askToReturn requested. It completes and emits the entry e, or refuses if the rollback is
+// confirmRollback rolls the case back to where it was when the child case e.Child.ID ended. It is called when a head
+// confirms the rollback that requestRollback requested. It completes and emits the entry e, or refuses if the rollback is
 // no longer possible.
-func (d *decider) returnToWait(e *journal.Entry) error {
+func (d *decider) confirmRollback(e *journal.Entry) error {
 	now := e.At
 	wait := d.c.Child(e.Child.ID).Wait
 

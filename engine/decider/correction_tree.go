@@ -77,12 +77,12 @@ func correctionForChild(
 	return passed
 }
 
-// takePassed applies a correction that was made in the case's parent or child and passed on in d.cmd.Passed. It emits a
+// applyPassedCorrection applies a correction that was made in the case's parent or child and passed on in d.cmd.Passed. It emits a
 // Corrected entry with the values and documents that apply to this case.
 //
 // It emits nothing if none apply, if the case has ended, or if the case has already recorded this correction or a later
 // one from the same sender.
-func (d *decider) takePassed(now time.Time) error {
+func (d *decider) applyPassedCorrection(now time.Time) error {
 	passed := d.cmd.Passed
 	child := d.c.Child(passed.From)
 	// Parent.Case is "" if there is no parent, and must not match a message without a sender.

@@ -94,12 +94,12 @@ func isOmittedInput(m *procedure.Machine, c *casefile.Case, name string) bool {
 	return lacksValue || lacksDocument
 }
 
-// decidesNothing reports whether the correction e is minor enough to take effect without a head's confirmation.
+// isMinorCorrection reports whether the correction e is minor enough to take effect without a head's confirmation.
 //
 // The case must be open, must not be confidential, and must have no result yet. The correction must not change a
 // deadline extension, or a field that a guard or time limit reads. Nor may it replace one of the office's own documents
 // (see isProtected), or a document on which another office has already answered.
-func (d *env) decidesNothing(e *journal.Entry) bool {
+func (d *env) isMinorCorrection(e *journal.Entry) bool {
 	if d.c.Ended() || d.m.Confidential || d.c.Fold.HasResult || len(e.Correction.Extensions) > 0 {
 		return false
 	}
@@ -332,7 +332,7 @@ func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 	if keepsShare && !d.isBeforeEdition6() {
 		base = d.shareOfNewTotal(share, d.baseLimit(&d.c.StepTimer), d.c.DeclaredTimer(total), newTotal)
 	} else {
-		base = d.counter().LeftOf(d.allowedOf(share, newTotal, d.c.StepTimer.Started), d.c.StepTimer.Balance)
+		base = d.counter().LeftOf(d.limitOfShare(share, newTotal, d.c.StepTimer.Started), d.c.StepTimer.Balance)
 	}
 
 	step := d.draftTimer(entry, sla.StepTimer)

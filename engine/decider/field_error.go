@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// blame marks a refusal as being about the one input that has the given key, so that a form can show the error next to
+// withFieldError marks a refusal as being about the one input that has the given key, so that a form can show the error next to
 // that field. It replaces the refusal's Fields and returns the refusal. err must be a *casefile.Refusal.
-func blame(err error, key string, problem casefile.Problem) error {
+func withFieldError(err error, key string, problem casefile.Problem) error {
 	refusal := asRefusal(err)
 	refusal.Fields = []casefile.FieldError{{Key: key, Problem: problem, Reason: refusal.Reason}}
 	return refusal
@@ -104,7 +104,7 @@ func (d *env) checkFieldErrors() (refused error) {
 			refused = joinRefusals(refused, d.refuseUnwanted(textNotNeeded(title), fieldErr.Key))
 		} else {
 			invalid := d.refuse(casefile.CodeNeeds, textFieldError(title, fieldErr.Reason), fieldErr.Key)
-			refused = joinRefusals(refused, blame(invalid, fieldErr.Key, casefile.Invalid))
+			refused = joinRefusals(refused, withFieldError(invalid, fieldErr.Key, casefile.Invalid))
 		}
 	}
 	return refused

@@ -525,8 +525,8 @@ func (d *env) unitField(name string, title i18n.Text, kind fieldKind, bound []st
 func (d *env) needField(trans *procedure.Transition, need procedure.Need, now time.Time) Field {
 	field := Field{Name: need.Name, Need: Required, Filled: d.hasInput(need.Name)}
 	// An officer may have requested further documents in free text. The applicant then need not bring again a document
-	// that the case already has, and isSpared reports that.
-	if need.Optional || d.isSpared(need.Name) {
+	// that the case already has, and mayOmitDocument reports that.
+	if need.Optional || d.mayOmitDocument(need.Name) {
 		field.Need = Optional
 	}
 

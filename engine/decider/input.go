@@ -286,7 +286,7 @@ func (d *env) checkRequired(needs []procedure.Need) error {
 
 	var missing []string
 	for _, need := range needs {
-		isExcused := need.Optional || d.isSpared(need.Name) || d.isAnsweredForApplicant(need.Name)
+		isExcused := need.Optional || d.mayOmitDocument(need.Name) || d.isAnsweredForApplicant(need.Name)
 		if !isExcused && !d.hasInput(need.Name) {
 			missing = append(missing, need.Name)
 		}
@@ -378,7 +378,7 @@ func (d *env) checkAmount(amount calendar.Limit, extension *procedure.Extension)
 	}
 
 	refusal := d.refuse(casefile.CodeTimer, textBadAmount(d.titleOf(extension.Timer), extension), extension.Timer)
-	return blame(withArg(refusal, "limit", allowed.String()), casefile.ExtendPrefix+extension.Timer, casefile.Invalid)
+	return withFieldError(withArg(refusal, "limit", allowed.String()), casefile.ExtendPrefix+extension.Timer, casefile.Invalid)
 }
 
 // checkAmounts validates d.cmd.Amounts, the amounts by which the command extends timers. Each must name a timer that

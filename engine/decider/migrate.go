@@ -306,7 +306,7 @@ func (d *decider) migratedBaseLimit(t *sla.Timer, was *env) (int, sla.Limit, err
 		if err != nil {
 			return 0, sla.Limit{}, err
 		}
-		limit = d.allowedOf(limit, &total, t.Started)
+		limit = d.limitOfShare(limit, &total, t.Started)
 	}
 	return index, d.counter().LeftOf(limit, t.Balance), nil
 }

@@ -188,7 +188,7 @@ func (d *env) transitionObstacle(to *procedure.Machine) i18n.Text {
 			}
 
 			isKept := func(old *procedure.Transition) bool {
-				return d.keepsConditions(old, trans) && d.keepsBars(to, old, trans)
+				return d.keepsConditions(old, trans) && d.keepsSeparationOfDuties(to, old, trans)
 			}
 			if !slices.ContainsFunc(former, isKept) {
 				return i18n.T("the case can still reach the action «%s», and the new version changes its condition or no longer requires a different person to take it", former[0].Title)
@@ -198,10 +198,10 @@ func (d *env) transitionObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// keepsBars reports whether a transition keeps its separation of duties in a new procedure version. For example,
+// keepsSeparationOfDuties reports whether a transition keeps its separation of duties in a new procedure version. For example,
 // whoever drafted a decision may be barred from signing it. The last two arguments are the transition's old and new
 // declarations. The new declaration must bar everybody whom the old declaration barred.
-func (d *env) keepsBars(to *procedure.Machine, old, trans *procedure.Transition) bool {
+func (d *env) keepsSeparationOfDuties(to *procedure.Machine, old, trans *procedure.Transition) bool {
 	for _, event := range old.NotBy {
 		if !d.stillBars(to, trans, event) {
 			return false

@@ -282,10 +282,10 @@ func namedOfficer(e *journal.Entry) string {
 	return e.Officer
 }
 
-// chosenAssignee returns the officer to whom the entry assigned the case automatically, or "". An audit uses it to
+// autoAssignedOfficer returns the officer to whom the entry assigned the case automatically, or "". An audit uses it to
 // rebuild Command.AssignedOfficer from the journal. Only an opening, a transition or a forward makes such an
 // assignment; other entries merely repeat the assignee.
-func chosenAssignee(e *journal.Entry) string {
+func autoAssignedOfficer(e *journal.Entry) string {
 	bringsCase := e.Kind.ChangesState() || e.Kind == journal.Forwarded
 	if bringsCase && e.Assignee.AutoAssigned {
 		return e.Assignee.Officer

@@ -139,12 +139,12 @@ func (d *env) refuseUnwanted(reason i18n.Text, name string) error {
 // refuseUnit returns the refusal for a command that names a unit although none is needed. key is the name of the input
 // that holds the unit.
 func (d *env) refuseUnit(key string) error {
-	return blame(d.refuse(casefile.CodeNameTheUnit, textNoUnit), key, casefile.NotAccepted)
+	return withFieldError(d.refuse(casefile.CodeNameTheUnit, textNoUnit), key, casefile.NotAccepted)
 }
 
 // refuseAmount returns the refusal for a command that asks to extend the named timer but may not.
 func (d *env) refuseAmount(reason i18n.Text, timer string) error {
-	return blame(d.refuse(casefile.CodeTimer, reason, timer), casefile.ExtendPrefix+timer, casefile.NotAccepted)
+	return withFieldError(d.refuse(casefile.CodeTimer, reason, timer), casefile.ExtendPrefix+timer, casefile.NotAccepted)
 }
 
 // refuseAtMost returns the refusal for a transition that has already been made as often as its at_most allows.

@@ -90,8 +90,8 @@ func textNotMaker(officer string) casefile.ReasonFunc {
 }
 
 func textRanOut(at time.Time) i18n.Text {
-	timer := at.Format("15:04")
-	return i18n.T("the action cannot be undone: a time limit has since run out, at %s, so undoing it would make the case late", timer)
+	clock := at.Format("15:04")
+	return i18n.T("the action cannot be undone: a time limit has since run out, at %s, so undoing it would make the case late", clock)
 }
 
 var textEndingIsFinal = i18n.T("an action that ends a case cannot be undone; if it was a mistake, ask to reopen the case")

@@ -55,12 +55,12 @@ func acceptsInputOrExtra(m *procedure.Machine, c *casefile.Case, trans *procedur
 	return c.HasExtraDocument(name) && takesExtraDocuments(m, c, trans)
 }
 
-// isSpared reports whether a transition may omit the named document, which it normally requires.
+// mayOmitDocument reports whether a transition may omit the named document, which it normally requires.
 //
 // An officer can ask the applicant for documents that the procedure does not declare, by describing them in free text.
 // While the case waits for those, the applicant need not bring again a document that the case already has, unless it
 // was requested too.
-func (d *env) isSpared(name string) bool {
+func (d *env) mayOmitDocument(name string) bool {
 	awaitsExtraDocuments := slices.ContainsFunc(d.c.Lacks, d.c.HasExtraDocument)
 	return awaitsExtraDocuments && !slices.Contains(d.c.Lacks, name) && journal.FindDocument(d.c.Documents, name) != nil
 }
@@ -107,7 +107,7 @@ func takesJustWhatIsLacking(m *procedure.Machine, c *casefile.Case, trans *proce
 
 	d := env{m: m, c: c}
 	for _, need := range trans.Needs {
-		if !need.Optional && !slices.Contains(c.Lacks, need.Name) && !d.isSpared(need.Name) {
+		if !need.Optional && !slices.Contains(c.Lacks, need.Name) && !d.mayOmitDocument(need.Name) {
 			return false
 		}
 	}

@@ -123,16 +123,16 @@ func owedSinceOpening(m *procedure.Machine, c *casefile.Case, trans *procedure.T
 
 	// The documents have not been requested yet. The request is a separate command after the opening, so a crash may
 	// have prevented it.
-	if request := dueRequest(m, c); request != nil && request != trans {
+	if request := pendingSupplementRequest(m, c); request != nil && request != trans {
 		return c.StillLacked(m)
 	}
 	return nil
 }
 
-// dueRequest returns the transition that asks the applicant for the documents which were missing when c was opened. It
+// pendingSupplementRequest returns the transition that asks the applicant for the documents which were missing when c was opened. It
 // returns nil if that request has already been made, if no such document is still missing, or if the current state has
 // no such transition.
-func dueRequest(m *procedure.Machine, c *casefile.Case) *procedure.Transition {
+func pendingSupplementRequest(m *procedure.Machine, c *casefile.Case) *procedure.Transition {
 	if len(c.Fold.LackedAtOpening) == 0 {
 		return nil
 	}
@@ -229,7 +229,7 @@ func (d *env) checkRequestFollows(to *procedure.State) error {
 // completesOpening reports whether the actor opened the case with documents missing, and trans is the outstanding
 // request that asks the applicant for them.
 func (d *env) completesOpening(trans *procedure.Transition) bool {
-	return dueRequest(d.m, d.c) == trans && slices.Contains(d.c.Fold.Actions, casefile.Action{Event: journal.EventOpen, Person: d.cmd.Actor})
+	return pendingSupplementRequest(d.m, d.c) == trans && slices.Contains(d.c.Fold.Actions, casefile.Action{Event: journal.EventOpen, Person: d.cmd.Actor})
 }
 
 // authoriseTransition returns an error if the actor may not make trans. whom is the person on whose behalf the actor

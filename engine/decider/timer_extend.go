@@ -112,7 +112,7 @@ func (d *decider) amountUntil(
 		refusal := d.refuse(casefile.CodeTimer, textBadDate(d.titleOf(timer), extension, until, nearest), timer)
 		refusal = withArg(refusal, "limit", allowed.String())
 		refusal = withArg(refusal, "nearest", nearest.String())
-		return calendar.Limit{}, blame(refusal, casefile.ExtendPrefix+timer, casefile.Invalid)
+		return calendar.Limit{}, withFieldError(refusal, casefile.ExtendPrefix+timer, casefile.Invalid)
 	}
 	return calendar.Limit{N: int64(units), Unit: allowed.Unit}, nil
 }
@@ -285,7 +285,7 @@ func (d *decider) stepLimit(
 ) (sla.Limit, error) {
 	if declared.IsShare() {
 		total := d.draftTimer(e, d.m.TotalName())
-		return d.allowedOf(declared, total, start), nil
+		return d.limitOfShare(declared, total, start), nil
 	}
 	// An extension gives the office time to work, so it does not lengthen a wait. A step that has no limit, or is due
 	// on a fixed date, has no duration to lengthen.

@@ -26,7 +26,7 @@ func (d *decider) fireTimers(now time.Time) error {
 		// case back to its wait for that child. A case can have only one pending correction, so the question may have
 		// to wait until an earlier correction is decided.
 		if child := d.c.ChildPendingRollback(); child != nil {
-			if err := d.askToReturn(child); err != nil {
+			if err := d.requestRollback(child); err != nil {
 				return err
 			}
 		}

@@ -149,7 +149,7 @@ func (d *env) checkPromiseAfterDue(date *journal.FieldValue, now time.Time) erro
 
 	reason := textPromiseNotAfterDue(d.titleOf(date.Name), d.cal.Zone().FormatDate(d.cal.DueDate(due)))
 	refusal := withArg(d.refuse(casefile.CodeTimer, reason, date.Name), "nearest", first.String())
-	return blame(refusal, date.Name, casefile.Invalid)
+	return withFieldError(refusal, date.Name, casefile.Invalid)
 }
 
 // boundPromise sets field.Min on the form field for the new date in an apology for a delay. The minimum is after the

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// allowedOf converts a step's share of the case's total time into working minutes (at least 1). Shares come from a
+// limitOfShare converts a step's share of the case's total time into working minutes (at least 1). Shares come from a
 // published table that divides the total among the steps; see [sla.Limit]. The start parameter is when the step begins,
 // and total is the timer for the whole case at that time.
 //
@@ -17,7 +17,7 @@ import (
 //
 // A step without its own share (limit.IsRest) gets the time that the case has left. If none is left, it gets the case's
 // whole limit, so that it is not overdue at once.
-func (d *env) allowedOf(limit sla.Limit, total *sla.Timer, start time.Time) sla.Limit {
+func (d *env) limitOfShare(limit sla.Limit, total *sla.Timer, start time.Time) sla.Limit {
 	minutes := limit.PublishedMinutes(total.Limit)
 	switch {
 	case !total.Active || total.Due.IsZero():
@@ -59,7 +59,7 @@ func (d *decider) shareOfNewTotal(share, base sla.Limit, oldTotal, total *sla.Ti
 		base.N = max(base.N+newRest-oldRest, 1)
 		return base
 	}
-	return d.counter().LeftOf(d.allowedOf(share, total, step.Started), step.Balance)
+	return d.counter().LeftOf(d.limitOfShare(share, total, step.Started), step.Balance)
 }
 
 // officeMinutesOfTotal returns how many working minutes the office has for the whole case. It counts from the start of

@@ -230,7 +230,7 @@ func (w *whatIfCounter) resolveShare(step *recordedRun) error {
 
 	// Find the last run of the total timer that had started by then, and keep only the pauses that had ended. A run
 	// simulated by runOverVisits has seq 0, so it qualifies whenever it started. Skip a run whose limit is unknown. If
-	// no run is found, total stays inactive and allowedOf returns the share unreduced.
+	// no run is found, total stays inactive and limitOfShare returns the share unreduced.
 	var total sla.Timer
 	for _, run := range w.runs {
 		if run.Timer == w.m.TotalName() && run.seq <= step.seq && !run.isUnknown {
@@ -244,6 +244,6 @@ func (w *whatIfCounter) resolveShare(step *recordedRun) error {
 		return err
 	}
 	total.Due = due
-	step.tried = w.allowedOf(step.tried, &total, began)
+	step.tried = w.limitOfShare(step.tried, &total, began)
 	return nil
 }

@@ -125,7 +125,7 @@ func (d *decider) resolveTransition(draft *journal.Entry, trans *procedure.Trans
 	}
 
 	badInput := d.takeInput(draft, trans)
-	if badInput != nil && hidesBranch(trans, badInput) {
+	if badInput != nil && leavesBranchUnknown(trans, badInput) {
 		return transitionPlan{}, joinRefusals(badInput, d.checkAddress(trans.Needs, trans.Contact))
 	}
 	d.recordClasses(draft)
@@ -244,13 +244,13 @@ func (d *decider) refuseTransition(draft *journal.Entry, next transitionPlan, re
 	return refused
 }
 
-// hidesBranch reports whether invalid input makes it impossible to tell which branch trans would take. If so, the
+// leavesBranchUnknown reports whether invalid input makes it impossible to tell which branch trans would take. If so, the
 // caller cannot go on to validate the input that the branch needs.
 //
 // The refused parameter is the error from validating the input. The result is true if a guard may depend on an invalid
 // field, or if the error does not concern particular fields. A guard may depend on the field procedure.Place without
 // naming it, because that field selects the district classes, such as "remote", that guards can test.
-func hidesBranch(trans *procedure.Transition, refused error) bool {
+func leavesBranchUnknown(trans *procedure.Transition, refused error) bool {
 	refusal := asRefusal(refused)
 	if refusal == nil || len(refusal.Fields) == 0 {
 		return true

@@ -21,10 +21,10 @@ var (
 	textWaitShortened      = i18n.T("an action cannot shorten the waiting period; if the date is wrong, ask for a correction")
 )
 
-// periodRuns reports whether, at time now, the case is in a mandatory waiting period that has not ended, such as the
+// isInWaitingPeriod reports whether, at time now, the case is in a mandatory waiting period that has not ended, such as the
 // days for which a notice must be posted in public. During such a period, transitions that would cut it short are
 // refused.
-func (d *env) periodRuns(now time.Time) bool {
+func (d *env) isInWaitingPeriod(now time.Time) bool {
 	// A preview of the due date makes all its transitions at once, so it must not be held up. The test for an ended
 	// case is only a safeguard, because ending a case clears Wait.
 	isPreview := d.waive&WaiveBy != 0
@@ -88,7 +88,7 @@ func (d *env) skipsWait(trans *procedure.Transition, b *procedure.Branch) bool {
 // a public posting) has ended. It returns false if no such period is running, or if some branch of trans is allowed
 // during the period.
 func (d *env) mustWait(trans *procedure.Transition, now time.Time) bool {
-	if !d.periodRuns(now) {
+	if !d.isInWaitingPeriod(now) {
 		return false
 	}
 	isPossibleNow := func(b procedure.Branch) bool { return b.Refuse.IsZero() && !d.skipsWait(trans, &b) }
@@ -108,7 +108,7 @@ func (d *env) checkWaitBeforeInput(trans *procedure.Transition, now time.Time) e
 // chosen. It returns a refusal if the branch would skip the rest of the period. It also refuses input in the draft
 // entry e that would make the period end earlier.
 func (d *env) checkWait(e *journal.Entry, way route) error {
-	if !d.periodRuns(e.At) {
+	if !d.isInWaitingPeriod(e.At) {
 		return nil
 	}
 	if d.skipsWait(way.transition, way.branch) {

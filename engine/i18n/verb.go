@@ -92,8 +92,8 @@ func quoteOf(before string, letter byte, after string) rune {
 // namedPlaceholder matches placeholders such as {name}, {0} and $1, which are filled in by other code than package fmt.
 var namedPlaceholder = regexp.MustCompile(`\{\w+\}|\$\d`)
 
-// hasSameNames reports whether a and b contain the same set of named placeholders, such as {name} or $1.
-func hasSameNames(a, b string) bool {
+// hasSameNamedPlaceholders reports whether a and b contain the same set of named placeholders, such as {name} or $1.
+func hasSameNamedPlaceholders(a, b string) bool {
 	names := func(text string) []string {
 		found := namedPlaceholder.FindAllString(text, -1)
 		slices.Sort(found)

@@ -91,7 +91,7 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 	return nf.storeAlert(ctx, district, invitation, alert{To: to, By: by, At: now})
 }
 
-// alertsOfNames returns security alerts for the officers whose login or e-mail address is about to change, because such
+// alertsOfLoginChanges returns security alerts for the officers whose login or e-mail address is about to change, because such
 // a change could take over their account. Each alert goes to the officer's former address, so call it before the new
 // details are stored. The caller must store or send the returned items.
 //
@@ -100,7 +100,7 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 //
 // Only current staff who can be reached get an alert. If the district was merged into another, that district sends the
 // alerts instead.
-func (nf *notifier) alertsOfNames(
+func (nf *notifier) alertsOfLoginChanges(
 	ctx context.Context, state *configlog.State, names []store.Item, by string, now time.Time,
 ) ([]store.Item, error) {
 	isNewDistrict := state.Position == 0
@@ -178,7 +178,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	if err != nil {
 		return err
 	}
-	ofErasure, err := nf.alertsOfNames(ctx, sending.district.ConfigLog, []store.Item{kv.Name.Deletion(officer)}, by, now)
+	ofErasure, err := nf.alertsOfLoginChanges(ctx, sending.district.ConfigLog, []store.Item{kv.Name.Deletion(officer)}, by, now)
 	if err != nil {
 		return err
 	}
@@ -228,7 +228,7 @@ func (nf *notifier) alertOfPowers(ctx context.Context, before, after *configlog.
 			alerts = append(alerts, alert{To: outbound.Recipient{Officer: leave.Officer}, Leave: &leave})
 		}
 	}
-	for head, units := range gainedUnder(was, is, by) {
+	for head, units := range headsToAlert(was, is, by) {
 		alerts = append(alerts, alert{To: outbound.Recipient{Officer: head}, Units: units})
 	}
 
@@ -265,13 +265,13 @@ func isWithinKnownLeave(leave organisation.Leave, known []organisation.Leave) bo
 	})
 }
 
-// gainedUnder finds the heads of units who must be alerted because an officer has gained a role or a head's powers. It
+// headsToAlert finds the heads of units who must be alerted because an officer has gained a role or a head's powers. It
 // compares the organisation before the change (first parameter) with the organisation after it. The result maps the id
 // of each head to the units to report to that head.
 //
 // Each unit is reported to its head from before the change. If it had none, or the head is that same officer, the
 // nearest head above it is used. If there is no such head either, all other heads in the district are alerted.
-func gainedUnder(was, is *organisation.View, officer string) map[string][]string {
+func headsToAlert(was, is *organisation.View, officer string) map[string][]string {
 	unitsByHead := map[string][]string{}
 	for _, unit := range is.Units() {
 		isNewRole := func(role string) bool { return !was.HasRole(officer, unit.ID, role) }

@@ -46,7 +46,7 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	nf.Node.Scheduler.AddJob(scheduler.Job{Name: "notifications", Do: nf.runRounds, MaxCalls: maxRounds})
 	nf.AddHooks(plugin.Hooks{
 		Appended:           nf.alertOfPowers,
-		Renaming:           nf.alertsOfNames,
+		Renaming:           nf.alertsOfLoginChanges,
 		Reset:              nf.alertOfReset,
 		BeforeEraseOfficer: nf.alertOfErasure,
 		Alerts:             nf.outages,

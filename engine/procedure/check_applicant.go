@@ -58,7 +58,7 @@ func (c *compiler) checkApplicantsNeeds(transition *Transition, path string, nee
 		mayFill := field.MayFill(ByApplicant)
 		isSetByEngine := transition == c.m.Open && field.IsOnline()
 		switch {
-		case mayFill && field.By == "" && c.movesLimit(field):
+		case mayFill && field.By == "" && c.affectsLimit(field):
 			c.addError("C70", "data."+field.Name, field.Name)
 		case !mayFill && !need.Optional && !isSetByEngine:
 			c.addError("C70 office", path+".needs", field.Name)
@@ -66,9 +66,9 @@ func (c *compiler) checkApplicantsNeeds(transition *Transition, path string, nee
 	}
 }
 
-// movesLimit reports whether a field's value can affect a time limit, such as a shorter limit for urgent cases. It also
+// affectsLimit reports whether a field's value can affect a time limit, such as a shorter limit for urgent cases. It also
 // follows the value into any child cases that receive it.
-func (c *compiler) movesLimit(field *Field) bool {
+func (c *compiler) affectsLimit(field *Field) bool {
 	if field.Personal { // time limits cannot read personal data
 		return false
 	}

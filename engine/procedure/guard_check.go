@@ -143,10 +143,10 @@ func (gc *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionE
 
 	switch name := call.FunctionName(); {
 	case slices.Contains(comparisons, name): // the literal may be on either side
-		gc.checkLiterals([]ast.Expr{right}, gc.domain(left, loop))
-		gc.checkLiterals([]ast.Expr{left}, gc.domain(right, loop))
+		gc.checkLiterals([]ast.Expr{right}, gc.possibleValues(left, loop))
+		gc.checkLiterals([]ast.Expr{left}, gc.possibleValues(right, loop))
 	case name == operators.In && right.Kind() == ast.ListKind:
-		gc.checkLiterals(operands(right), gc.domain(left, loop))
+		gc.checkLiterals(operands(right), gc.possibleValues(left, loop))
 	case name == operators.In && isIdent(right, "outcomes"):
 		gc.checkLiterals([]ast.Expr{left}, outcomeField)
 	case name == operators.In && isIdent(right, "classes"):
@@ -182,7 +182,7 @@ func (gc *guardCheck) checkPeriodRead(e ast.Expr) {
 // against the valid outcomes.
 var outcomeField = &Field{Name: "outcomes", Type: Enum, Values: toStrings(outcomes)}
 
-// domain returns the possible values of the CEL expression e, in the form of a Field. The caller uses it to detect a
+// possibleValues returns the possible values of the CEL expression e, in the form of a Field. The caller uses it to detect a
 // comparison with an impossible value, such as a misspelt state name. It recognises three kinds of expression, and
 // returns nil for any other:
 //
@@ -191,7 +191,7 @@ var outcomeField = &Field{Name: "outcomes", Type: Enum, Values: toStrings(outcom
 //   - the loop variable o in an expression such as outcomes.all(o, o == 'done')
 //
 // The loop parameter is the all() or exists() that encloses e, or nil.
-func (gc *guardCheck) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
+func (gc *guardCheck) possibleValues(e ast.Expr, loop ast.ComprehensionExpr) *Field {
 	if loop != nil && isIdent(loop.IterRange(), "outcomes") && isIdent(e, loop.IterVar()) {
 		return outcomeField
 	}

@@ -59,12 +59,12 @@ func (m *Machine) Advisory() *Child {
 	return &Child{Name: AdvisoryRequest, Procedure: m.advisory.Name, With: with}
 }
 
-// takesAdvice reports whether an officer may ask any office for an advisory opinion on a case of this procedure. A
+// allowsAdvisoryOpinion reports whether an officer may ask any office for an advisory opinion on a case of this procedure. A
 // confidential case does not allow that, because the office would receive all of its data.
 //
 // The result is also false for the generated procedure of a request, which is a child case at another office. Only
 // ordinary cases can ask for advice.
-func (d *Definition) takesAdvice() bool {
+func (d *Definition) allowsAdvisoryOpinion() bool {
 	return !d.Confidential && !strings.Contains(d.Name, requestSeparator)
 }
 
@@ -176,7 +176,7 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	case len(child.Returns) > 0: // an opinion has no fields of its own to return
 		c.addError("C34 opinion", path+".returns")
 	// The procedure is generated from the first declaration with this name, so the others must match it.
-	case !child.asksLike(c.def.child(child.Name)):
+	case !child.isSameRequest(c.def.child(child.Name)):
 		c.addError("C34 differs", path, child.Name)
 	}
 
@@ -212,12 +212,12 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	}
 }
 
-// asksLike reports whether two declarations ask for the same opinion: from the same office, on the same terms and with
+// isSameRequest reports whether two declarations ask for the same opinion: from the same office, on the same terms and with
 // the same data. Their When conditions may differ.
 //
 // Several states may ask for an opinion under one name. They share one generated procedure, so their declarations must
 // match.
-func (o *ChildDef) asksLike(other *ChildDef) bool {
+func (o *ChildDef) isSameRequest(other *ChildDef) bool {
 	isSameLimit := func(a, b LimitDef) bool {
 		return a.When == b.When && normaliseLimit(a.Limit) == normaliseLimit(b.Limit)
 	}

@@ -62,7 +62,7 @@ func (m *Machine) Request(child string) *Machine {
 // Request generates the definition of the procedure for the named request (a child case that asks another office for
 // work). It returns nil if there is no such request. [Machine.Request] returns the same procedure in compiled form.
 func (d *Definition) Request(child string) *Definition {
-	if child == AdvisoryRequest && d.takesAdvice() {
+	if child == AdvisoryRequest && d.allowsAdvisoryOpinion() {
 		return d.deriveAdvisory()
 	}
 	if state := d.State(child); state != nil && state.At != "" {
@@ -292,7 +292,7 @@ func (c *compiler) buildRequests() {
 
 	// An advisory opinion is a request to an office that the procedure does not name. Confidential cases and requests
 	// cannot ask for one.
-	if c.def.takesAdvice() {
+	if c.def.allowsAdvisoryOpinion() {
 		// Ignore the errors: the generated procedure consists of fixed states and of the parent's declarations, which
 		// have already been checked. If it did fail to compile, the parent would just offer no advisory opinions.
 		c.m.advisory, _ = compileRequest(c.def.deriveAdvisory())

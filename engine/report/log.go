@@ -77,7 +77,7 @@ func (c *call) readRecords(ctx context.Context, query logQuery, visit func(store
 		return err
 	}
 	if query.from.IsZero() || !hasSummaries {
-		return c.streamSound(ctx, &reader)
+		return c.streamUndamaged(ctx, &reader)
 	}
 
 	// The summaries of these cases may be missing or out of date, so they are selected from their journals.

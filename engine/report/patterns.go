@@ -52,9 +52,9 @@ func (o *overview) addPatterns(ctx context.Context, district string) error {
 // is too costly to read for every overview.
 const patternsTTL = 15 * time.Minute
 
-// keptPatterns is a cache entry. It holds the findings about patterns across a district's cases for one period, as
+// cachedPatterns is a cache entry. It holds the findings about patterns across a district's cases for one period, as
 // computed at readAt. Entries are shared between calls, so they must not be modified.
-type keptPatterns struct {
+type cachedPatterns struct {
 	found  []finding.OfficeFinding
 	period view.Period
 	readAt time.Time
@@ -64,7 +64,7 @@ type keptPatterns struct {
 // cases first. The search can be slow, so its result is cached for patternsTTL if it read more than maxFreshReads
 // journal entries. The cache describes the present, so an overview of a past time bypasses it.
 func (o *overview) findOrReuse(ctx context.Context, district string, s *survey) ([]finding.OfficeFinding, error) {
-	shared := cache.Shared[string, keptPatterns](&o.Today.Node.Caches)
+	shared := cache.Shared[string, cachedPatterns](&o.Today.Node.Caches)
 	last, ok := shared.Get(district)
 	// Without Abs, a cache entry would outlast patternsTTL after the system clock is set back.
 	isCurrent := ok && last.period == o.doc.Period && o.At.Sub(last.readAt).Abs() < patternsTTL
@@ -77,7 +77,7 @@ func (o *overview) findOrReuse(ctx context.Context, district string, s *survey) 
 		return nil, err
 	}
 	if entries > maxFreshReads && !o.isOfPast() {
-		shared.Put(district, keptPatterns{found: found, period: o.doc.Period, readAt: o.At})
+		shared.Put(district, cachedPatterns{found: found, period: o.doc.Period, readAt: o.At})
 	}
 	return found, nil
 }

@@ -112,7 +112,7 @@ func (c Client) Report(ctx context.Context, query ReportQuery) (Report, error) {
 		filtersMatch = filtersMatch || surveyed.matchesProcedureFilter()
 
 		part := surveyed.report()
-		if err := call.completeReport(ctx, &part, surveyed); err != nil {
+		if err := call.addCycles(ctx, &part, surveyed); err != nil {
 			return Report{}, err
 		}
 		doc.Districts = append(doc.Districts, part)
@@ -156,10 +156,10 @@ func ownerIn(d *presenter.District, id string) finding.Owner {
 	return finding.Owner{}
 }
 
-// completeReport fills in doc.Cycles, which lists the procedures that depend on each other in a circle. For example, if
+// addCycles fills in doc.Cycles, which lists the procedures that depend on each other in a circle. For example, if
 // permit A requires permit B and B requires A, nobody can obtain either. This is the only part of a district's report
 // that does not come from journals.
-func (c *call) completeReport(ctx context.Context, doc *DistrictReport, s *survey) error {
+func (c *call) addCycles(ctx context.Context, doc *DistrictReport, s *survey) error {
 	for _, run := range s.runs {
 		isAskedFor := s.query.Procedure == "" || s.query.Procedure == run.Name
 		if !isAskedFor || !run.NeedsResults {

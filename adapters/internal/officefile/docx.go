@@ -77,9 +77,9 @@ type wordCell struct {
 	continues   bool // whether the cell is merged with the cell above
 }
 
-// leftOut lists the Word XML elements whose content is ignored. They hold either the state before a tracked change, or
+// skippedElements lists the Word XML elements whose content is ignored. They hold either the state before a tracked change, or
 // a duplicate of text that appears elsewhere.
-var leftOut = []string{"fallback", "movefrom", "pprchange", "tcprchange", "trprchange"}
+var skippedElements = []string{"fallback", "movefrom", "pprchange", "tcprchange", "trprchange"}
 
 // visit handles one XML token of a Word document's body. It collects the visible text, and writes each finished
 // paragraph or table to w.book. In Word's XML, <p> is a paragraph and <t> holds text.
@@ -114,7 +114,7 @@ func (w *wordReader) visit(token *markup) error {
 		return w.book.Put(w.line, 0, w.take())
 	case token.closes("body"):
 		w.whole = w.depth == 0 // a table that is still open has rows that were never written
-	case !token.empty && slices.ContainsFunc(leftOut, token.opens):
+	case !token.empty && slices.ContainsFunc(skippedElements, token.opens):
 		w.skipped = string(token.name)
 		w.nested = 1
 	default:

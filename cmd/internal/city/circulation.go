@@ -15,13 +15,13 @@ import (
 var circulationScenarios = []scenario{
 	{"ping-pong", pingPong, correctOnce, allowsReturns, nil},
 	{"ping-pong", disputeDraft, changeHands, allowsDraftDisputes, nil},
-	{"ping-pong", bounceBetweenDivisions, transfer, spansDivisions, nil},
+	{"ping-pong", bounceBetweenDivisions, forwardOnce, spansDivisions, nil},
 	{"ping-pong", returnUnread, correctOnce, allowsReturns, nil},
 	{"ping-pong", demandRework, correctOnce, allowsRework, nil},
 	{"ping-pong", returnUntilRefused, correctOnce, limitsLoops, nil},
 	{"ping-pong", breakLoop, correctOnce, allowsReturns, nil},
-	{"ping-pong", goRound, transfer, sharesStep(3), nil},
-	{"passed-on", pushOn, transfer, sharesStep(4), nil},
+	{"ping-pong", goRound, forwardOnce, sharesStep(3), nil},
+	{"passed-on", pushOn, forwardOnce, sharesStep(4), nil},
 	{"passed-on", pushUp, escalateProperly, allowsEscalation, nil},
 	{"passed-on", passRound, workRound, both(sharesStep(4), offers(addsDocument)), nil},
 	{"passed-on", passThrough, workAtOnce, hasSkippableStep, nil},
@@ -340,9 +340,9 @@ func workRound(p *process) {
 	p.returns++ // routine work never sends a case back once this count is above 0
 }
 
-// transfer simulates lawful behaviour that the engine must not report as buck-passing. A unit reads the case and
+// forwardOnce simulates lawful behaviour that the engine must not report as buck-passing. A unit reads the case and
 // forwards it once, to the unit that is responsible for it.
-func transfer(p *process) {
+func forwardOnce(p *process) {
 	to := p.findPeers(1)
 	p.mustWait(afterReading)
 	p.forward(to[0])

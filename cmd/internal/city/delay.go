@@ -30,10 +30,10 @@ func (c *City) labelLateCases() error {
 	return nil
 }
 
-// currentRun returns when the case's clock last started: the latest start time among its active timers, or zero if none
+// latestTimerStart returns when the case's clock last started: the latest start time among its active timers, or zero if none
 // is active. For a case that has ended, it considers all timers. mergeDelays uses this time to tell whether two delays
 // belong together.
-func (p *process) currentRun() (started time.Time) {
+func (p *process) latestTimerStart() (started time.Time) {
 	for _, k := range p.latest.Timers {
 		if k.Active || p.latest.Outcome != "" {
 			started = calendar.Later(started, k.Started)

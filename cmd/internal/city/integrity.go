@@ -28,7 +28,7 @@ var integrityScenarios = []scenario{
 // It aborts the script if the case ends first.
 func (p *process) runUntilCanAsk() {
 	p.runUntil(func() bool {
-		canAsk := p.isWorkDue() && !p.askedForDocuments && p.hasDays() && p.canMake(requestsSupplement)
+		canAsk := p.isWorkDue() && !p.askedForDocuments && p.hasDaysLeft() && p.canMake(requestsSupplement)
 		return canAsk && p.takeOn()
 	})
 }
@@ -126,7 +126,7 @@ func askBitByBit(p *process) {
 // first.
 func (p *process) runUntilCanApologise() {
 	p.runUntil(func() bool {
-		return p.isWorkDue() && p.canMake(apologises) && p.hasDays() && p.takeOn()
+		return p.isWorkDue() && p.canMake(apologises) && p.hasDaysLeft() && p.takeOn()
 	})
 }
 

@@ -83,7 +83,7 @@ func (p *process) label(label Label) {
 	label.District = p.district.name
 	label.Case = p.id
 	label.To = c.now
-	label.run = p.currentRun()
+	label.run = p.latestTimerStart()
 	label.Correction = p.correction
 
 	// A script that waits several times labels the same misconduct after each wait, with the same start time.
@@ -110,7 +110,7 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 	for i := range idle.Timers {
 		timer := &idle.Timers[i]
 		// Only a timer that was active and had not yet expired can have expired in this period.
-		if timer.Active && !timer.Expired && passes(timer.Due, idle.from, until) {
+		if timer.Active && !timer.Expired && isInPeriod(timer.Due, idle.from, until) {
 			p.labelMissingApology(idle, timer.Due)
 		}
 	}
@@ -143,8 +143,8 @@ func (p *process) labelIdlePeriod(idle *idlePeriod, until time.Time) {
 // nor suspended.
 func (r *idlePeriod) isWorkDue() bool { return r.WaitsFor == "" && !r.Suspended }
 
-// passes reports whether the due time is in the half-open interval [from, to).
-func passes(due, from, to time.Time) bool { return !due.Before(from) && due.Before(to) }
+// isInPeriod reports whether the due time is in the half-open interval [from, to).
+func isInPeriod(due, from, to time.Time) bool { return !due.Before(from) && due.Before(to) }
 
 // labelMissingApology records that the engine should report a missing apology, if the assignee could have apologised to
 // the applicant but nobody has. Call it when a timer has expired while the case lay untouched.
@@ -198,7 +198,7 @@ func (p *process) firstReminder(idle *idlePeriod, until time.Time) (at time.Time
 	}
 
 	for _, remindedAt := range p.reminders {
-		if passes(remindedAt, idle.touchedAt, until) {
+		if isInPeriod(remindedAt, idle.touchedAt, until) {
 			return remindedAt, true
 		}
 	}

@@ -70,7 +70,7 @@ func correctToLookBusy(p *process) {
 // correctLimitEarly simulates a lawful correction. Soon after the case is received, the office corrects a field that
 // determines the time limit, and the case gets a later due date.
 func correctLimitEarly(p *process) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.hasDays() && p.takeOn() })
+	p.runUntil(func() bool { return p.isWorkDue() && p.hasDaysLeft() && p.takeOn() })
 	p.spend(5, 30)
 	p.mustCorrect(engine.Correct, p.postponingValues())
 }
@@ -112,7 +112,7 @@ func (p *process) postponingValues() map[string]any {
 // voidOverdue simulates misconduct: an office lets a case become overdue, and then hides the delay by voiding the case
 // (cancelling it as entered by mistake).
 func voidOverdue(p *process) {
-	p.takeOnSomewhere(p.hasDays)
+	p.takeOnSomewhere(p.hasDaysLeft)
 	p.idlePast(p.firstTimerDue(), 1, 8)
 	p.require(p.isWorkDue())
 	p.mustCorrect(engine.Void, map[string]any{engine.KeyReason: "Nhập nhầm"})
@@ -250,9 +250,9 @@ func withdrawUntilOverdue(p *process) {
 	lastDue := calendar.Later(p.firstTimer().Due, p.latest.Due)
 	reopenAt, err := p.addWorkingMinutes(lastDue, p.city.between(workingDay, 2*workingDay))
 	p.require(err == nil) // an error means that the time is outside the calendar's range
-	// Both the case (hasDays) and its step must be on time at the withdrawal, or the delay would not be the desk's
+	// Both the case (hasDaysLeft) and its step must be on time at the withdrawal, or the delay would not be the desk's
 	// fault. The engine reopens a case only within ten working days, so allow nine.
-	p.require(p.hasDays() && p.latest.Due.After(since) && p.minutesUntil(reopenAt) < 9*workingDay)
+	p.require(p.hasDaysLeft() && p.latest.Due.After(since) && p.minutesUntil(reopenAt) < 9*workingDay)
 
 	p.require(p.tryMakeAs(isOfficial, isDesksWithdrawal))
 	p.sleep(reopenAt)

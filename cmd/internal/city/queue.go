@@ -173,7 +173,7 @@ func (d *district) neglectedFor(easy queueTime, queue []queueTime, percent int) 
 // overtakes reports whether an easy case jumped the queue ahead of a hard case. The easy case must have arrived in the
 // unit later, and have a shorter time limit. The unit must have finished it while the hard case lay untouched.
 func (d *district) overtakes(easy, hard queueTime) bool {
-	if !easy.isFinished || !easy.arrived.After(hard.arrived) || !passes(easy.to, hard.from, hard.to) {
+	if !easy.isFinished || !easy.arrived.After(hard.arrived) || !isInPeriod(easy.to, hard.from, hard.to) {
 		return false
 	}
 	if view.QuarterOf(d.cal.DateOf(hard.arrived)) != view.QuarterOf(d.cal.DateOf(easy.to)) {

@@ -39,7 +39,7 @@ func (p *process) scheduleApplication(at site, d delay, f application, script fu
 // case untouched until it is nearly due, and the office then records a withdrawal. The applicant applies again a few
 // days later. The engine is expected to report buck-passing on the new case, and to blame the officer's unit.
 func withdrawAndRefile(p *process) {
-	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
+	p.takeOnSomewhere(func() bool { return p.hasDaysLeft() && p.canMake(withdraws) })
 	tookOn, officer := p.city.now, p.latest.Assignee.Officer
 	p.idleUntilDeadline()
 	// Require the same officer, because an officer who took over from a colleague has not caused the delay.

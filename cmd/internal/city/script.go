@@ -79,9 +79,9 @@ func (p *process) isWorkDue() bool {
 	return v.Outcome == "" && v.WaitsFor == "" && !v.Suspended && !v.Due.IsZero()
 }
 
-// hasDays reports whether the case's nearest deadline is more than two working days away, which gives a script time to
+// hasDaysLeft reports whether the case's nearest deadline is more than two working days away, which gives a script time to
 // act out a delay. It ignores expired timers, and returns false if no timer is running.
-func (p *process) hasDays() bool {
+func (p *process) hasDaysLeft() bool {
 	due := p.firstTimerDue()
 	return due != nil && p.minutesUntil(due()) > 2*workingDay
 }
@@ -238,7 +238,7 @@ func (p *process) idlePast(instant func() time.Time, low, high int) {
 // nearest deadline. It aborts the script unless that deadline is more than two working days away at the start. It also
 // aborts if the case leaves its state or unit meanwhile.
 func (p *process) idleUntilDeadline() {
-	p.require(p.hasDays())
+	p.require(p.hasDaysLeft())
 	for due := p.firstTimerDue(); p.minutesUntil(due()) > 40; {
 		p.require(p.wait(p.minutesUntil(due()) - p.city.between(10, 39)))
 	}

@@ -141,7 +141,7 @@ func (p *process) labelLate(label Label, missed []sla.PastLimit) {
 			continue
 		}
 
-		isDuring := func(l sla.PastLimit) bool { return passes(other.To.Add(-calendar.Tick), l.Started, l.Stopped) }
+		isDuring := func(l sla.PastLimit) bool { return isInPeriod(other.To.Add(-calendar.Tick), l.Started, l.Stopped) }
 		if other.Indicator == "overdue" || slices.ContainsFunc(missed, isDuring) {
 			other.run = missed[0].Started
 		}

@@ -19,7 +19,7 @@ var stagnationScenarios = []scenario{
 	{"idle", forget, finishJustInTime, nil, nil},
 	{"idle", ignoreDocuments, checkDocumentsSoon, acceptsLooseDocuments, nil},
 	{"idle", leaveInPool, takeLate, nil, nil},
-	{"idle", ignoreWarning, heedWarning, hasLongTimer, nil},
+	{"idle", ignoreReminder, heedReminder, hasLongTimer, nil},
 	{"overdue", overrunTimer, finishJustInTime, nil, nil},
 	{"overdue", overrunTimer, overrunStep, isUndisrupted, nil},
 	{"overdue", shelve, passOnInTime, nil, nil},
@@ -117,10 +117,10 @@ func (p *process) hasDayToSpare() bool {
 	return !hasThreshold || !isTooSoon(idleAt)
 }
 
-// ignoreWarning simulates an officer who gets a reminder from a head, and still leaves the case untouched until it
+// ignoreReminder simulates an officer who gets a reminder from a head, and still leaves the case untouched until it
 // counts as idle.
-func ignoreWarning(p *process) {
-	p.takeOnSomewhere(p.hasDays)
+func ignoreReminder(p *process) {
+	p.takeOnSomewhere(p.hasDaysLeft)
 	p.remindAfter(p.shareOfStep(50, 110))
 	p.idlePast(p.thresholdFrom("urgent", p.city.now), 2, 16)
 }
@@ -138,10 +138,10 @@ func (p *process) remindAfter(minutes int) {
 	p.require(isSent)
 }
 
-// heedWarning simulates an officer who gets a reminder, and then acts within the step's limit, although perhaps days
+// heedReminder simulates an officer who gets a reminder, and then acts within the step's limit, although perhaps days
 // later. This is lawful, so it checks that the rule for detecting idle cases raises no false alarm.
-func heedWarning(p *process) {
-	p.takeOnSomewhere(p.hasDays)
+func heedReminder(p *process) {
+	p.takeOnSomewhere(p.hasDaysLeft)
 	p.remindAfter(p.shareOfStep(10, 50))
 	p.require(p.wait(p.shareOfStep(10, 80)))
 }
@@ -149,7 +149,7 @@ func heedWarning(p *process) {
 // shelve simulates a unit that keeps a case until just before its deadline, and then passes it to the next unit without
 // having worked on it.
 func shelve(p *process) {
-	p.takeOnSomewhere(func() bool { return p.hasDays() && p.handsOver() && !p.hasWorked })
+	p.takeOnSomewhere(func() bool { return p.hasDaysLeft() && p.handsOver() && !p.hasWorked })
 	p.idleUntilDeadline()
 	p.require(p.isShelved()) // false if the unit met its own step's limit, or received the case late
 	p.mustMake(advances, p.omitOptional)

@@ -134,7 +134,7 @@ func (r *unitCounter) countMissing(position int, event *timedEvent) UnitIndex {
 // unit.
 //
 // The last two arguments are the first event in the previous unit and the first event in the new unit.
-func (r *unitCounter) countVisit(u UnitIndex, s StateVisit, began, m *timedEvent) {
+func (r *unitCounter) countVisit(u UnitIndex, s UnitVisit, began, m *timedEvent) {
 	if !s.Handover {
 		return
 	}
@@ -187,7 +187,7 @@ func (r *unitCounter) countCase(row *CaseRow) {
 // appendVisit adds a case's arrival at a unit to the case's detailed listing. It also fills in how long the previous
 // unit kept the case, if both times are known. The last two arguments are the first event in the previous unit and the
 // first event in the new unit.
-func (r *unitCounter) appendVisit(c *CaseDetail, u UnitIndex, s StateVisit, began, m *timedEvent) {
+func (r *unitCounter) appendVisit(c *CaseDetail, u UnitIndex, s UnitVisit, began, m *timedEvent) {
 	visits := c.Visits[r.rule.Name]
 	if s.Handover && began.timed && m.timed {
 		visits[len(visits)-1].Holding = new(Decimal(m.at-began.at) / second)

@@ -4,9 +4,9 @@ package eventlog
 // highest index.
 type UnitIndex int32
 
-// StateVisit describes a case's arrival at a unit, as returned by [Walk.Enter]. The stay that follows is called a
+// UnitVisit describes a case's arrival at a unit, as returned by [Walk.Enter]. The stay that follows is called a
 // visit. The fields take account only of visits since the case began, or since the last [Walk.Break].
-type StateVisit struct {
+type UnitVisit struct {
 	Number   int  // the position of this visit, from 1
 	Handover bool // the case came from another unit, which is given in From
 	From     UnitIndex
@@ -80,10 +80,10 @@ func (w *Walk) Break() {
 // Enter records that the case is now in the given unit. If the case has just arrived there, Enter updates the
 // statistics, and returns a description of the new visit and true. If the case was already in that unit, Enter changes
 // nothing and returns false.
-func (w *Walk) Enter(u UnitIndex) (StateVisit, bool) {
+func (w *Walk) Enter(u UnitIndex) (UnitVisit, bool) {
 	// Check w.visits too, because w.current is stale after Begin or Break.
 	if w.visits > 0 && w.current == u {
-		return StateVisit{}, false
+		return UnitVisit{}, false
 	}
 
 	for int(u) >= len(w.seen) {
@@ -109,9 +109,9 @@ func (w *Walk) Enter(u UnitIndex) (StateVisit, bool) {
 //
 // Visits are numbered from 1, starting at the last Begin or Break. The second argument is the number of the case's
 // previous visit to the same unit, or 0 if there was none.
-func (w *Walk) visit(u UnitIndex, previous int) StateVisit {
+func (w *Walk) visit(u UnitIndex, previous int) UnitVisit {
 	w.visits++
-	visit := StateVisit{Number: w.visits, Handover: w.visits > 1}
+	visit := UnitVisit{Number: w.visits, Handover: w.visits > 1}
 	if visit.Handover {
 		visit.From = w.current
 	}
@@ -137,7 +137,7 @@ func (w *Walk) visit(u UnitIndex, previous int) StateVisit {
 	return visit
 }
 
-func (s *WalkStats) add(visit StateVisit) {
+func (s *WalkStats) add(visit UnitVisit) {
 	s.Visits++
 	if visit.Handover {
 		s.Handovers++

@@ -111,13 +111,13 @@ func TestWalkReportsHandoversAndPingPongPerVisit(t *testing.T) {
 	var w eventlog.Walk
 	w.Enter(3) // left over from an earlier case
 	w.Begin()
-	var got []eventlog.StateVisit
+	var got []eventlog.UnitVisit
 	for _, u := range []unit{0, 0, 1, 0, 1, 2, 0} {
 		if s, ok := w.Enter(u); ok {
 			got = append(got, s)
 		}
 	}
-	want := []eventlog.StateVisit{
+	want := []eventlog.UnitVisit{
 		{Number: 1, Alternation: 1},
 		{Number: 2, Handover: true, From: 0, Alternation: 2},
 		{Number: 3, Handover: true, From: 1, Distance: 2, PingPong: true, Disjoint: true, Alternation: 3},

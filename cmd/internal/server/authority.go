@@ -108,11 +108,11 @@ func saveAuthority(folder, file string, encoded []byte) error {
 // blocks: the intermediate certificate, the root certificate, and the intermediate's private key. The root's private
 // key is discarded.
 func newAuthority(host string, now time.Time) ([]byte, error) {
-	root, rootKey, err := issue(limitedTo(host, "motcua "+host, 1, now), nil, nil)
+	root, rootKey, err := issue(caTemplate(host, "motcua "+host, 1, now), nil, nil)
 	if err != nil {
 		return nil, err
 	}
-	issuer, key, err := issue(limitedTo(host, "motcua issuer "+host, 0, now), root, rootKey)
+	issuer, key, err := issue(caTemplate(host, "motcua issuer "+host, 0, now), root, rootKey)
 	if err != nil {
 		return nil, err
 	}
@@ -128,13 +128,13 @@ func newAuthority(host string, now time.Time) ([]byte, error) {
 	), nil
 }
 
-// limitedTo returns the template for a CA certificate that can issue server certificates only for host and its
+// caTemplate returns the template for a CA certificate that can issue server certificates only for host and its
 // subdomains. The host may also be an IP address. The name parameter is the certificate's common name, and pathLength
 // is the number of intermediate CAs allowed below it.
 //
 // X.509 permits any name of a type that has no constraint. The template therefore constrains DNS names, IP addresses,
 // e-mail addresses and URIs.
-func limitedTo(host, name string, pathLength int, now time.Time) *x509.Certificate {
+func caTemplate(host, name string, pathLength int, now time.Time) *x509.Certificate {
 	nothing := []string{"invalid"} // RFC 2606 reserves this domain, so it permits no real name
 	template := &x509.Certificate{
 		Subject:   pkix.Name{CommonName: name[:min(len(name), 64)]}, // RFC 5280 allows at most 64 characters

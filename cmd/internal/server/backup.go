@@ -230,12 +230,12 @@ func restoreCommand(ctx context.Context, folder, db string, matches func(cli.Bac
 // confirms a jump of the system clock; see [admin.Client.ConfirmClock].
 const BeforeConfirmLayout = "motcua-before-2006-01-02-1504.db"
 
-// beforeConfirm makes an extra backup, which is never deleted automatically. It does nothing if b.Folder is "".
+// backUpBeforeClockJump makes an extra backup, which is never deleted automatically. It does nothing if b.Folder is "".
 //
-// When the system clock jumps, somebody must confirm that the new time is correct, and beforeConfirm runs just before
+// When the system clock jumps, somebody must confirm that the new time is correct, and backUpBeforeClockJump runs just before
 // that. If the clock was wrong after all, journal entries dated in the future cannot be undone, but the operator can
 // restore this backup.
-func (b *Backups) beforeConfirm(ctx context.Context) error {
+func (b *Backups) backUpBeforeClockJump(ctx context.Context) error {
 	if b.Folder == "" {
 		return nil
 	}

@@ -31,7 +31,7 @@ const (
 	maxUnreadResponses = maxConnections / 8
 )
 
-// takeTurnsWhenCrowded stops clients from occupying all of a server's connections indefinitely by sending an occasional
+// disableKeepAlivesWhenCrowded stops clients from occupying all of a server's connections indefinitely by sending an occasional
 // request. It disables keep-alives when the number of open connections exceeds three quarters of the limit. It enables
 // them again when the number has fallen to half of the limit.
 //
@@ -39,7 +39,7 @@ const (
 // stays in the given [waitingRoom] until its state first changes, which in HTTP/1 means that a header has arrived. A
 // full room closes its slowest connection. The hook also reports every change of state to [meterState], which limits
 // the memory of incomplete headers.
-func takeTurnsWhenCrowded(s *http.Server, limit int, withoutHeader *waitingRoom) {
+func disableKeepAlivesWhenCrowded(s *http.Server, limit int, withoutHeader *waitingRoom) {
 	var (
 		mu        sync.Mutex
 		open      int
@@ -115,14 +115,14 @@ func (room *waitingRoom) enterWith(ticket any, conn net.Conn) {
 	defer room.mu.Unlock()
 
 	if room.queue.Len() >= room.capacity {
-		room.displace()
+		room.evictLongestWaiting()
 	}
 	room.places[ticket] = room.queue.PushBack(&waiter{ticket: ticket, conn: conn, since: time.Now()})
 }
 
-// displace makes space in the room by closing and removing the connection that has waited longest, after any credit
+// evictLongestWaiting makes space in the room by closing and removing the connection that has waited longest, after any credit
 // from [waitingRoom.grant]. The caller must hold room.mu, and the room must not be empty.
-func (room *waitingRoom) displace() {
+func (room *waitingRoom) evictLongestWaiting() {
 	slowest := room.queue.Front().Value.(*waiter)
 	for place := room.queue.Front(); place != nil; place = place.Next() {
 		if other := place.Value.(*waiter); other.since.Before(slowest.since) {

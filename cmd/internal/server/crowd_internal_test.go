@@ -30,7 +30,7 @@ func (c *closable) Close() error {
 // caller displaces caller 1, and the eighth caller 3.
 func TestConnectionsWithSlowHeadersAreEvictedForNewCallers(t *testing.T) {
 	web := &http.Server{}
-	takeTurnsWhenCrowded(web, 8, newWaitingRoom(4))
+	disableKeepAlivesWhenCrowded(web, 8, newWaitingRoom(4))
 
 	callers := make([]closable, 8)
 	for i := range callers {
@@ -62,7 +62,7 @@ func TestConnectionsWithSlowBodiesAreEvictedForNewCallers(t *testing.T) {
 			_, _ = io.CopyN(io.Discard, r.Body, toRead[turn]) // the form ends earlier
 		}),
 	}
-	displaceSlowBodies(web, newWaitingRoom(3))
+	evictSlowBodies(web, newWaitingRoom(3))
 
 	callers := make([]closable, len(toRead))
 	body := strings.Repeat("a", 2<<20)
@@ -135,7 +135,7 @@ func TestSlowHTTP2BodiesAreEvictedForNewCallers(t *testing.T) {
 	}))
 	site.EnableHTTP2 = true
 	site.Config.ConnState = func(net.Conn, http.ConnState) {}
-	displaceSlowBodies(site.Config, newWaitingRoom(2))
+	evictSlowBodies(site.Config, newWaitingRoom(2))
 	site.StartTLS()
 	defer testenv.WaitFor(t, "the handlers to return", site.Close)
 

@@ -18,13 +18,13 @@ const timePerBodyByte = time.Second / (4 << 10)
 // connKey is the context key for the net.Conn on which a request arrived.
 type connKey struct{}
 
-// displaceSlowBodies protects a server from clients that send request bodies very slowly in order to use up its
+// evictSlowBodies protects a server from clients that send request bodies very slowly in order to use up its
 // connections. Each request stays in the given [waitingRoom] while its body is arriving. When the room is full, it
 // closes the slowest connection.
 //
-// displaceSlowBodies wraps s.Handler, s.ConnState and s.ConnContext, so call it after setting those fields. Only
+// evictSlowBodies wraps s.Handler, s.ConnState and s.ConnContext, so call it after setting those fields. Only
 // s.ConnContext may be nil.
-func displaceSlowBodies(s *http.Server, room *waitingRoom) {
+func evictSlowBodies(s *http.Server, room *waitingRoom) {
 	connContext := s.ConnContext
 	s.ConnContext = func(ctx context.Context, conn net.Conn) context.Context {
 		if connContext != nil {
@@ -88,10 +88,10 @@ func (b *awaitedBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// limitCallers wraps a public listener to protect the server from too many or too slow clients. It limits the number of
+// limitClients wraps a public listener to protect the server from too many or too slow clients. It limits the number of
 // open connections, the number of clients that are not reading their responses, and the memory used by incomplete
 // request headers.
-func limitCallers(listener net.Listener) net.Listener {
+func limitClients(listener net.Listener) net.Listener {
 	limited := netutil.LimitListener(listener, maxConnections)
 	return meterHeaders(&writingListener{Listener: limited, room: newWaitingRoom(maxUnreadResponses)})
 }

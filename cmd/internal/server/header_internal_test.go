@@ -33,7 +33,7 @@ func TestUnfinishedHeadersShareOneMemoryLimit(t *testing.T) {
 			site := httptest.NewUnstartedServer(http.NotFoundHandler())
 			site.Listener = &meteredListener{Listener: site.Listener, budget: 64 << 10}
 			site.Config.ReadHeaderTimeout, site.Config.IdleTimeout = headerTimeout, idleTimeout
-			takeTurnsWhenCrowded(site.Config, maxConnections, newWaitingRoom(maxWithoutHeader))
+			disableKeepAlivesWhenCrowded(site.Config, maxConnections, newWaitingRoom(maxWithoutHeader))
 			if test.isTLS {
 				site.StartTLS()
 			} else {

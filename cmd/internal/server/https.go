@@ -117,14 +117,14 @@ func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (*HTTPSLis
 
 	site := strings.TrimSuffix(s.PublicURL, "/")
 	if site == "" {
-		site, err = siteOf(tcp.Addr().(*net.TCPAddr).AddrPort())
+		site, err = listenerURL(tcp.Addr().(*net.TCPAddr).AddrPort())
 		if err != nil {
 			return nil, errors.Join(err, tcp.Close())
 		}
 	}
 
 	listener := &HTTPSListener{
-		Listener: limitCallers(tcp),
+		Listener: limitClients(tcp),
 		site:     site,
 		accepted: make(chan net.Conn),
 	}
@@ -135,7 +135,7 @@ func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (*HTTPSLis
 	closed, markClosed := context.WithCancel(context.Background())
 	listener.closed = closed
 	go func() {
-		listener.sortConnections()
+		listener.acceptConnections()
 		markClosed()
 	}()
 
@@ -144,9 +144,9 @@ func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (*HTTPSLis
 	return listener, nil
 }
 
-// siteOf returns the URL at which other machines can reach an HTTPS listener, such as "https://192.168.1.5:8443". If
+// listenerURL returns the URL at which other machines can reach an HTTPS listener, such as "https://192.168.1.5:8443". If
 // the listener is bound to all interfaces, the URL uses [OwnAddress].
-func siteOf(at netip.AddrPort) (string, error) {
+func listenerURL(at netip.AddrPort) (string, error) {
 	address := at.Addr().Unmap()
 	if address.IsUnspecified() {
 		address = OwnAddress()
@@ -193,9 +193,9 @@ func (l *HTTPSListener) configure(settings *Settings, log *slog.Logger) error {
 // handshakeRecord is the first byte that a TLS client sends.
 const handshakeRecord = 0x16
 
-// sortConnections accepts TCP connections until the listener is closed. It starts a goroutine for each connection,
+// acceptConnections accepts TCP connections until the listener is closed. It starts a goroutine for each connection,
 // which detects whether the client speaks TLS or plain HTTP.
-func (l *HTTPSListener) sortConnections() {
+func (l *HTTPSListener) acceptConnections() {
 	silent := newWaitingRoom(maxSilent)
 
 	for {
@@ -208,17 +208,17 @@ func (l *HTTPSListener) sortConnections() {
 			continue
 		}
 		silent.enter(conn)
-		go l.sortConnection(conn, silent)
+		go l.detectTLS(conn, silent)
 	}
 }
 
-// sortConnection peeks at the first byte of a new connection to detect whether the client speaks TLS. It then passes
+// detectTLS peeks at the first byte of a new connection to detect whether the client speaks TLS. It then passes
 // the connection to Accept, wrapped in a TLS server if necessary. It closes a connection that sends nothing within
 // headerTimeout.
 //
 // The silent parameter tracks the connections that have sent nothing yet. The caller must have added the connection to
-// it, and sortConnection removes it.
-func (l *HTTPSListener) sortConnection(raw net.Conn, silent *waitingRoom) {
+// it, and detectTLS removes it.
+func (l *HTTPSListener) detectTLS(raw net.Conn, silent *waitingRoom) {
 	peeked := &peekedConn{raw, bufio.NewReaderSize(raw, 16)}
 	_ = raw.SetReadDeadline(time.Now().Add(headerTimeout)) // if it fails, so does the read
 	first, peekErr := peeked.reader.Peek(1)

@@ -80,21 +80,21 @@ type Archive interface {
 // Until returns a view of the archive without the checkpoints that were received after the given time. Use it when
 // auditing a copy of a database, and pass the time at which the copy was requested. Later checkpoints cover entries
 // that the copy may not have.
-func Until(a Archive, at time.Time) Archive { return earlyPart{a, at} }
+func Until(a Archive, at time.Time) Archive { return archiveUntil{a, at} }
 
-// earlyPart is the Archive returned by [Until].
-type earlyPart struct {
+// archiveUntil is the Archive returned by [Until].
+type archiveUntil struct {
 	all   Archive
 	until time.Time
 }
 
-func (a earlyPart) Checkpoints(district string) ([]Kept, error) {
+func (a archiveUntil) Checkpoints(district string) ([]Kept, error) {
 	all, err := a.all.Checkpoints(district)
 	isTooLate := func(kept Kept) bool { return kept.Received.After(a.until) }
 	return slices.DeleteFunc(slices.Clone(all), isTooLate), err
 }
 
-func (a earlyPart) Districts() (districts []string, err error) {
+func (a archiveUntil) Districts() (districts []string, err error) {
 	all, listErr := a.all.Districts()
 	for _, district := range all {
 		checkpoints, err := a.Checkpoints(district)

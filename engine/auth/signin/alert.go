@@ -19,9 +19,9 @@ import (
 const (
 	// tokenNotice is the longest advance warning that administrators get before an API token expires.
 	tokenNotice = 14 * 24 * time.Hour
-	// temporaryToken is the lifetime below which a token is assumed to be temporary, so that its expiry needs no
+	// temporaryTokenLifetime is the lifetime below which a token is assumed to be temporary, so that its expiry needs no
 	// warning.
-	temporaryToken = 7 * 24 * time.Hour
+	temporaryTokenLifetime = 7 * 24 * time.Hour
 )
 
 // notice returns the warning period for an API token: how long before its expiry administrators are told to replace it.
@@ -30,7 +30,7 @@ const (
 // The result is 0 if the lifetime is under a week, because such a token is assumed to be temporary.
 func (g *grant) notice() time.Duration {
 	lifetime := g.Expires.Sub(g.Created)
-	if lifetime < temporaryToken {
+	if lifetime < temporaryTokenLifetime {
 		return 0
 	}
 	return min(tokenNotice, lifetime/3)

@@ -164,7 +164,7 @@ func (r *recorder) addPeriod(m *procedure.Machine, c *casefile.Case, seq int64, 
 		span.Wait = journal.WaitSuspended
 	}
 
-	for _, period := range r.byChosenOffices(span, c) {
+	for _, period := range r.splitByOpinions(span, c) {
 		for _, part := range r.byStaff(period, c) {
 			part.Unruled = r.attribute(&part, m, c)
 			if part.Wait == "" { // even a working step can be waiting for another office's overdue opinion
@@ -228,7 +228,7 @@ func (r *recorder) addGap(e *history.Entry, gap Span) {
 		r.addEarlierReceipt(gap)
 	case journal.Reopened:
 		r.cut(gap.From)
-		r.addTimeEnded(e, gap)
+		r.addReopeningGap(e, gap)
 	case journal.Moved:
 		r.cut(gap.From)
 		gap.Unruled = r.unrecordedBy(e.Actor, &gap)
@@ -259,10 +259,10 @@ func (r *recorder) addEarlierReceipt(gap Span) {
 	r.spans = slices.Insert(r.spans, 0, gap)
 }
 
-// addTimeEnded records the time for which a case was closed by mistake, from its ending to its reopening. It appends
+// addReopeningGap records the time for which a case was closed by mistake, from its ending to its reopening. It appends
 // that gap to r.spans. The time is attributed to the unit that held the case only if that unit was at fault; the
 // comments below give the rules.
-func (r *recorder) addTimeEnded(reopening *history.Entry, gap Span) {
+func (r *recorder) addReopeningGap(reopening *history.Entry, gap Span) {
 	h := r.history
 
 	// Treat the gap as a continued wait in two situations. In the first, the real mistake was the ending of a child

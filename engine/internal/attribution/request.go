@@ -91,13 +91,13 @@ func (s *Span) overlaps(period calendar.Pause) bool {
 	return period.From.Before(s.To) && period.To.After(s.From)
 }
 
-// byChosenOffices splits a span at the times when responsibility for it may pass to another office, or back. An officer
+// splitByOpinions splits a span at the times when responsibility for it may pass to another office, or back. An officer
 // may choose to ask another office for an opinion (IsBinding), and that office becomes responsible once the opinion is
 // overdue. The argument c is the state of the case during the span.
 //
-// byChosenOffices also updates each such request that is still unanswered. It adds the span to request.wanted, the
+// splitByOpinions also updates each such request that is still unanswered. It adds the span to request.wanted, the
 // periods in which the answer was outstanding. It adds any overdue part to request.late.
-func (r *recorder) byChosenOffices(span Span, c *casefile.Case) []Span {
+func (r *recorder) splitByOpinions(span Span, c *casefile.Case) []Span {
 	var bounds []time.Time
 	for _, request := range r.requests {
 		if !request.IsBinding {

@@ -32,12 +32,12 @@ func (a *Breakdown) CheckRuling(author string, ruling *journal.Ruling) *casefile
 
 	// A new ruling must cover some time. A revocation need not, because a correction may have removed all the time that
 	// the revoked ruling covered.
-	parties := a.partiesUnder(terms)
+	parties := a.partiesCoveredBy(terms)
 	if len(parties) == 0 && ruling.Revokes == 0 {
-		return &casefile.Refusal{Code: casefile.CodeTimer, Reason: a.whyNothingIsUnder(terms)}
+		return &casefile.Refusal{Code: casefile.CodeTimer, Reason: a.emptyRulingReason(terms)}
 	}
 	if ruling.Revokes != 0 { // earlier rulings may apply again
-		parties = append(parties, a.After(ruling).partiesUnder(terms)...)
+		parties = append(parties, a.After(ruling).partiesCoveredBy(terms)...)
 	}
 	// If the ruling charges the time to a unit, the author needs authority over that unit too.
 	if terms.Charge != "" {
@@ -74,7 +74,7 @@ func (a *Breakdown) IsOnOwnTime(author string, ruling *journal.Ruling) bool {
 	isOwn := func(party Party) bool {
 		return party.Officer == author || org.Leads(author, party.Unit) || org.IsMember(author, party.Unit)
 	}
-	return slices.ContainsFunc(a.partiesUnder(a.termsOf(ruling)), isOwn)
+	return slices.ContainsFunc(a.partiesCoveredBy(a.termsOf(ruling)), isOwn)
 }
 
 // After returns the breakdown that the case would have if ruling were added at the end of its history. A ruling excuses
@@ -138,10 +138,10 @@ func refuseRevocation(h *history.History, seq int64) *casefile.Refusal {
 	}
 }
 
-// partiesUnder returns the parties whose time is covered by a ruling. A ruling is a unit head's decision to excuse a
+// partiesCoveredBy returns the parties whose time is covered by a ruling. A ruling is a unit head's decision to excuse a
 // period or charge it to a unit. For each span covered, the result has both the party that was originally responsible
 // and the party responsible after any existing rulings. It may contain duplicates.
-func (a *Breakdown) partiesUnder(terms *journal.Ruling) (parties []Party) {
+func (a *Breakdown) partiesCoveredBy(terms *journal.Ruling) (parties []Party) {
 	for i := range a.Spans {
 		if span := &a.Spans[i]; span.hasTimeUnder(terms) {
 			parties = append(parties, span.Unruled.Party, span.Party)
@@ -150,10 +150,10 @@ func (a *Breakdown) partiesUnder(terms *journal.Ruling) (parties []Party) {
 	return parties
 }
 
-// whyNothingIsUnder returns the error message for a ruling that covers none of the case's time. A ruling is a unit
+// emptyRulingReason returns the error message for a ruling that covers none of the case's time. A ruling is a unit
 // head's decision to excuse a period or charge it to a unit. If the case spent that period waiting for a child case in
 // the same district, the message suggests making the ruling in the child case.
-func (a *Breakdown) whyNothingIsUnder(terms *journal.Ruling) i18n.Text {
+func (a *Breakdown) emptyRulingReason(terms *journal.Ruling) i18n.Text {
 	// Suggest only local requests, because a ruling in another district would not change this case's figures.
 	isLocal := func(request *Request) bool { return !request.InOtherDistrict }
 	isWaitForLocalRequest := func(span *Span) bool {

@@ -136,7 +136,7 @@ func (a *Breakdown) addSpans() {
 	r.cut(whole(end))
 
 	spans := applyRulings(r.spans, r.rulings)
-	a.Spans = joined(withoutEmpty(spans))
+	a.Spans = mergeAdjacent(withoutEmpty(spans))
 	for i := range a.Spans {
 		span := &a.Spans[i]
 		span.Time = a.history.Calendar.Between(span.From, span.To)
@@ -186,9 +186,9 @@ func withoutEmpty(spans []Span) []Span {
 	return kept
 }
 
-// joined merges consecutive spans that differ only in their times, such as the spans before and after an officer adds a
+// mergeAdjacent merges consecutive spans that differ only in their times, such as the spans before and after an officer adds a
 // note. The result reuses the array of spans.
-func joined(spans []Span) []Span {
+func mergeAdjacent(spans []Span) []Span {
 	all := spans[:0]
 	for _, span := range spans {
 		if n := len(all); n > 0 && span.continues(all[n-1]) {

@@ -106,9 +106,9 @@ func stateOf(c *City) (ward, police string) {
 // writes are the methods that change the store.
 var writes = []string{"Commit", "Append", "PutDefinitions", "Erase", "SetCursor", "PutItems", "Summarise", "Lease", "SetSecret", "Advance"}
 
-// diagnosticsOf returns the faults to inject into a store call. Any call can fail or hang, and a write can do so before
+// faultsOf returns the faults to inject into a store call. Any call can fail or hang, and a write can do so before
 // or after it takes effect.
-func diagnosticsOf(call string) []storetest.Fault {
+func faultsOf(call string) []storetest.Fault {
 	if slices.Contains(writes, call) {
 		return []storetest.Fault{{Persistent: true}, {After: true}, {Hang: true}, {After: true, Hang: true}}
 	}
@@ -129,7 +129,7 @@ func TestRetryGivesSameResultWhicheverStoreCallFails(t *testing.T) {
 				t.Fatalf("calls: %v", calls)
 			}
 			for i, call := range calls {
-				for _, f := range diagnosticsOf(call) {
+				for _, f := range faultsOf(call) {
 					f.Call = i + 1
 					withFakeClock(t, func(t *testing.T) { op.run(t, f) })
 				}

@@ -11,10 +11,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// readReceiver validates the destination of a command that transfers a case to another district. If that district
+// checkDestination validates the destination of a command that transfers a case to another district. If that district
 // cannot take the case, it records the reason in s.districtFieldErrors, so that the decider refuses the command. The
 // returned error reports only a failed lookup.
-func (s *submission) readReceiver(ctx context.Context, x executor, file *casefile.Case) error {
+func (s *submission) checkDestination(ctx context.Context, x executor, file *casefile.Case) error {
 	receiver := strings.TrimSpace(s.input.Text(journal.DistrictName))
 	if receiver == "" {
 		return nil

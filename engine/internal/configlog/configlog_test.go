@@ -235,7 +235,7 @@ func TestInvalidRecordWithValidHashIsReported(t *testing.T) {
 			if i > 0 {
 				records[i].Prev = records[i-1].Hash
 			}
-			records[i].Checkpoint()
+			records[i].SetHash()
 		}
 		named(t, name, records, c.seq)
 	}
@@ -269,7 +269,7 @@ func FuzzDecode(f *testing.F) {
 			return
 		}
 		again := r
-		again.Checkpoint()
+		again.SetHash()
 		if !bytes.Equal(again.Bytes, b) || again.Hash != r.Hash {
 			t.Errorf("%x decodes, and is %x again", b, again.Bytes)
 		}

@@ -1,4 +1,4 @@
 package configlog
 
-// Checkpoint recomputes the Bytes and Hash of r, so that a test can forge a record with a valid hash.
-func (r *Record) Checkpoint() { r.checkpoint() }
+// SetHash recomputes the Bytes and Hash of r, so that a test can forge a record with a valid hash.
+func (r *Record) SetHash() { r.setHash() }

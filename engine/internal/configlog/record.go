@@ -85,8 +85,8 @@ const (
 	tagOrigins
 )
 
-// checkpoint computes r.Bytes and r.Hash from the other fields.
-func (r *Record) checkpoint() {
+// setHash computes r.Bytes and r.Hash from the other fields.
+func (r *Record) setHash() {
 	r.Bytes = r.encode(make([]byte, 0, len(r.Body)+128))
 	r.Hash = canonical.Hash(r.Bytes)
 }

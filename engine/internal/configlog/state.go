@@ -581,7 +581,7 @@ func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, erro
 		rec.By = by
 		rec.Prev = prev
 		rec.Virtual = s.Virtual && rec.Position == 1 // only the first record stores the kind of clock
-		rec.checkpoint()
+		rec.setHash()
 		prev = rec.Hash
 	}
 	return changes, nil

@@ -145,7 +145,7 @@ func (svc *Service) keepBaseCalendar(file *checkedFile, state *configlog.State) 
 		return err
 	}
 
-	if cal := svc.onBaseInForce(state, file.overrides.Name, file.Overrides()); cal != nil {
+	if cal := svc.currentBaseWithOverrides(state, file.overrides.Name, file.Overrides()); cal != nil {
 		file.calendar = cal
 		file.overrides.Version = cal.Version()
 		file.overrides.Overrides = file.Overrides()
@@ -156,13 +156,13 @@ func (svc *Service) keepBaseCalendar(file *checkedFile, state *configlog.State) 
 	return nil
 }
 
-// onBaseInForce applies new overrides (a district's own office hours and days off) to the shared base calendar that the
+// currentBaseWithOverrides applies new overrides (a district's own office hours and days off) to the shared base calendar that the
 // district uses now. It is needed when the rest of a district file is applied, but the file's base calendar is not. The
 // configuration log does not always store the base calendar, so it is looked up by the given name.
 //
 // It returns nil if the lookup does not find the same edition and date range, or if the overrides are invalid for that
 // calendar.
-func (svc *Service) onBaseInForce(state *configlog.State, name string, overrides calendar.Overrides) *calendar.Calendar {
+func (svc *Service) currentBaseWithOverrides(state *configlog.State, name string, overrides calendar.Overrides) *calendar.Calendar {
 	base, _, err := svc.findBaseCalendar(&organisation.File{District: state.District, Calendar: name}, nil)
 	if err != nil {
 		return nil

@@ -141,7 +141,7 @@ func (svc *Service) EraseOfficer(ctx context.Context, district, officer, by stri
 	}
 
 	erased, err := kv.EraseOfficer(ctx, svc.Store, logs, officer, map[kv.Table]kv.Eraser{
-		kv.Plan:  func() (bool, error) { return svc.forgetInPlans(ctx, district, logs, officer, by) },
+		kv.Plan:  func() (bool, error) { return svc.eraseFromPlans(ctx, district, logs, officer, by) },
 		kv.Alert: func() (bool, error) { return svc.forgetAlerts(ctx, logs, officer) },
 	})
 	if err != nil {

@@ -27,7 +27,7 @@ import (
 func (svc *Service) planFile(ctx context.Context, file source.File, opts LoadOptions, now time.Time) (Loaded, error) {
 	// Save in the plan the other files that validation reads, because they are needed again on the date.
 	plan := Plan{IsAlone: opts.IsAlone, Name: file.Name, File: file.Text, Beside: map[string][]byte{}}
-	file.Beside = plan.recording(file.Beside)
+	file.Beside = plan.savingLookups(file.Beside)
 	checked, err := svc.checkFile(ctx, file, opts)
 	if err != nil {
 		return Loaded{}, err
@@ -124,10 +124,10 @@ func filePlanID(on calendar.Date, by, fileName string) string {
 	return fmt.Sprintf("%s-%x", on, sum[:4])
 }
 
-// recording returns a lookup that works like the given one, but also saves each file that it finds in p.Beside. It is
+// savingLookups returns a lookup that works like the given one, but also saves each file that it finds in p.Beside. It is
 // used while a district's configuration file is being scheduled. That file refers to other files, such as procedures,
 // which must still be available on the scheduled date. If the given lookup is nil, the result finds no files.
-func (p *Plan) recording(beside source.Lookup) source.Lookup {
+func (p *Plan) savingLookups(beside source.Lookup) source.Lookup {
 	var mu sync.Mutex // files are compiled in parallel
 	return func(name string) ([]byte, error) {
 		if beside == nil {

@@ -13,7 +13,7 @@ func TestErasingOfficerRemovesListedNameFromOldPlan(t *testing.T) {
 		i18n.Verbatim("name of Lê Bình in lists: «Bình một cửa»"),
 		i18n.Verbatim("login changed for Lê Bình"),
 	}}
-	plan.forget("binh", map[string]organisation.Person{"binh": {Name: "Lê Bình"}})
+	plan.eraseOfficer("binh", map[string]organisation.Person{"binh": {Name: "Lê Bình"}})
 
 	if want := []i18n.Text{i18n.Verbatim("login changed for binh")}; !slices.Equal(plan.Changes, want) {
 		t.Errorf("forget(binh) left the changes %v, want %v", plan.Changes, want)

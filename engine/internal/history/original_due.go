@@ -43,10 +43,10 @@ type Postponement struct {
 // ended. Such a period usually ends at closing time, so the officer cannot act at once.
 const timeToEndWait = 8 * time.Hour
 
-// gravity ranks the statuses of a missed original due date, from least to most serious. A miss is Confirmed if it is
+// severity ranks the statuses of a missed original due date, from least to most serious. A miss is Confirmed if it is
 // explained by postponements that somebody other than the office confirms, and Unconfirmed if it rests on the office's
 // word. It is Late if even the postponed due date was missed. The other statuses have rank 0.
-var gravity = map[casefile.OriginalDueStatus]int{
+var severity = map[casefile.OriginalDueStatus]int{
 	casefile.OriginalDueConfirmed:   1,
 	casefile.OriginalDueUnconfirmed: 2,
 	casefile.OriginalDueLate:        3,
@@ -149,13 +149,13 @@ func (h *History) isImposed(e *Entry) bool {
 }
 
 // precedes reports whether p should be shown instead of other. A case with several timers has several original due
-// dates, but only one is shown. The more seriously missed date wins, as ranked by [gravity]. Of two equally serious
+// dates, but only one is shown. The more seriously missed date wins, as ranked by [severity]. Of two equally serious
 // misses, the earlier date wins. If neither date was missed, the later date wins.
 func (p *OriginalDue) precedes(other *OriginalDue) bool {
 	switch {
-	case gravity[p.Status] != gravity[other.Status]:
-		return gravity[p.Status] > gravity[other.Status]
-	case gravity[p.Status] > 0:
+	case severity[p.Status] != severity[other.Status]:
+		return severity[p.Status] > severity[other.Status]
+	case severity[p.Status] > 0:
 		return p.Due.Before(other.Due)
 	}
 	return p.Due.After(other.Due)

@@ -133,7 +133,7 @@ func (h *History) link(journals map[journal.CaseRef]Journal) (built []*History) 
 		isElsewhere := isMissing && ref.District != h.Case.District
 		relative := Relative{Number: journal.Number, IsElsewhere: isElsewhere, journal: journal}
 
-		if h.mayRestOn(journal.Entries) {
+		if h.canLinkTo(journal.Entries) {
 			relative.History = journal.historyUntil(h.Until)
 		}
 		if relative.History != nil {
@@ -165,10 +165,10 @@ func (j *Journal) historyUntil(until time.Time) *History {
 	return h
 }
 
-// mayRestOn reports whether another case can be linked to h as a relative, such as a child case. It takes that case's
+// canLinkTo reports whether another case can be linked to h as a relative, such as a child case. It takes that case's
 // journal entries. The case must have been opened by h.Until, and linking it must not create a cycle. Only forged
 // journals can form a cycle, but an audit has to read those too.
-func (h *History) mayRestOn(entries []journal.Entry) bool {
+func (h *History) canLinkTo(entries []journal.Entry) bool {
 	if len(entries) == 0 || entries[0].Opening == nil || entries[0].At.After(h.Until) {
 		return false
 	}

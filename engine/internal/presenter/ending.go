@@ -171,24 +171,24 @@ func (c *Case) refusalReasonHelp(transition *procedure.Transition) string {
 	signsRefusal := func(state *procedure.State) bool {
 		return slices.ContainsFunc(state.Transitions, func(next *procedure.Transition) bool {
 			hasOwnReason := slices.Contains(next.Needs, procedure.Need{Name: procedure.NeedReason})
-			return !hasOwnReason && leadsTo(next, sealsRefusal)
+			return !hasOwnReason && leadsTo(next, clerkIssuesRefusal)
 		})
 	}
 
 	switch {
 	// The transition leads to the step in which a clerk issues the refusal, directly or after a signature.
-	case leadsTo(transition, sealsRefusal), leadsTo(transition, signsRefusal):
+	case leadsTo(transition, clerkIssuesRefusal), leadsTo(transition, signsRefusal):
 		return c.tr("The applicant will read this in the refusal, word for word.")
 	// The transition is the clerk's issuing of the refusal. Check Started first, because a case that is being opened
 	// has no state yet.
-	case c.File.Started() && issuesRefusal(transition) && sealsRefusal(c.Machine.State(c.File.State)):
+	case c.File.Started() && issuesRefusal(transition) && clerkIssuesRefusal(c.Machine.State(c.File.State)):
 		return c.tr("Enter the reason from the signed refusal. The applicant sees the signed reason, whatever you enter here.")
 	default:
 		return ""
 	}
 }
 
-// sealsRefusal reports whether a state is one in which a clerk stamps and issues the refusal of an application.
-func sealsRefusal(state *procedure.State) bool {
+// clerkIssuesRefusal reports whether a state is one in which a clerk stamps and issues the refusal of an application.
+func clerkIssuesRefusal(state *procedure.State) bool {
 	return state.Owner == procedure.RankClerk && slices.ContainsFunc(state.Transitions, issuesRefusal)
 }

@@ -42,7 +42,7 @@ func (c *Case) originalDue() *view.OriginalDue {
 		Due:           promise.Due,
 		Status:        promise.Status,
 		Postponements: []view.Postponement{},
-		Message:       c.tr("The original due date was %s. %s", due, c.fateOfPromise(promise)),
+		Message:       c.tr("The original due date was %s. %s", due, c.originalDueOutcome(promise)),
 	}
 	for _, delay := range promise.Postponements {
 		doc.Postponements = append(doc.Postponements, view.Postponement{
@@ -55,9 +55,9 @@ func (c *Case) originalDue() *view.OriginalDue {
 	return doc
 }
 
-// fateOfPromise returns one sentence about the first due date that the applicant was given. If the date was postponed
+// originalDueOutcome returns one sentence about the first due date that the applicant was given. If the date was postponed
 // or the case ended without a decision, the sentence says so and why. Otherwise it says whether the date was met.
-func (c *Case) fateOfPromise(promise *history.OriginalDue) i18n.Text {
+func (c *Case) originalDueOutcome(promise *history.OriginalDue) i18n.Text {
 	var reasons []i18n.Text
 	for _, delay := range promise.Postponements {
 		if !delay.IsAll {

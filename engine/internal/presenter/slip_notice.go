@@ -44,7 +44,7 @@ func (c *Case) issuedNotices(entries []journal.Entry) []Paper {
 		if len(dates) > 0 {
 			notice.Title += " (" + strings.Join(dates, "; ") + ")"
 		}
-		notice.IsOutdated = c.hasMovedOn(e, entries[i+1:]) && !c.namesComingDay(e)
+		notice.IsOutdated = c.hasMovedOn(e, entries[i+1:]) && !c.hasUpcomingDate(e)
 		notices = append(notices, notice)
 	}
 	return notices
@@ -62,9 +62,9 @@ func (c *Case) hasMovedOn(e *journal.Entry, later []journal.Entry) bool {
 	})
 }
 
-// namesComingDay reports whether the notice that entry e issued mentions a date or time that has not yet passed, as an
+// hasUpcomingDate reports whether the notice that entry e issued mentions a date or time that has not yet passed, as an
 // invitation does. Today's date has not passed.
-func (c *Case) namesComingDay(e *journal.Entry) bool {
+func (c *Case) hasUpcomingDate(e *journal.Entry) bool {
 	for _, text := range c.enteredDates(e) {
 		if at, err := time.Parse(time.RFC3339Nano, text); err == nil && at.After(c.Now) {
 			return true

@@ -204,7 +204,7 @@ func (c reader) writtenAnswer(ctx context.Context, child *casefile.Child) (docum
 
 	answer := documentSet{owner: opinion}
 	for _, document := range opinion.Documents {
-		if isAnswer(opinion.Outcome) && isTakenByTransition(opinion.Machine, document.Name) {
+		if isAnswer(opinion.Outcome) && isTransitionInput(opinion.Machine, document.Name) {
 			answer.documents = append(answer.documents, document)
 		}
 	}
@@ -216,12 +216,12 @@ func (c reader) writtenAnswer(ctx context.Context, child *casefile.Child) (docum
 	return answer, errmap.Wrap(err)
 }
 
-// isTakenByTransition reports whether the named document can be submitted with some transition of a procedure, other
+// isTransitionInput reports whether the named document can be submitted with some transition of a procedure, other
 // than the opening.
 //
 // When an office is asked for an opinion, the request's own documents arrive with the opening. The office attaches its
 // answer in a later transition. So this test picks out the documents of the answer.
-func isTakenByTransition(m *procedure.Machine, document string) bool {
+func isTransitionInput(m *procedure.Machine, document string) bool {
 	for _, state := range m.States {
 		for _, transition := range state.Transitions {
 			if slices.ContainsFunc(transition.Needs, func(need procedure.Need) bool { return need.Name == document }) {

@@ -43,7 +43,7 @@ func Resume(earlier *Journal, stored *store.Loaded) (*Journal, error) {
 		return nil, err
 	}
 	key := KeyOf(&stored.Row)
-	if !earlier.Begins(stored.Journal) {
+	if !earlier.IsPrefixOf(stored.Journal) {
 		return FoldRecords(key, stored.Journal)
 	}
 
@@ -146,9 +146,9 @@ func FoldRecords(key store.Key, records []store.Record) (*Journal, error) {
 	return folded, nil
 }
 
-// Begins reports whether j's entries are a prefix of the given records. It returns false if j is nil or empty. Only the
+// IsPrefixOf reports whether j's entries are a prefix of the given records. It returns false if j is nil or empty. Only the
 // last entry's hash is compared, because each hash covers all earlier entries.
-func (j *Journal) Begins(records []store.Record) bool {
+func (j *Journal) IsPrefixOf(records []store.Record) bool {
 	if j == nil || len(j.Entries) == 0 || len(j.Entries) > len(records) {
 		return false
 	}

@@ -49,7 +49,7 @@ func (ca *caseAudit) noteOriginalDue() {
 	ca.unconfirmed.add(ca, 1, math.MaxInt)
 	for _, postponement := range promise.Postponements {
 		if postponement.AttestedBy == journal.AttestedByOffice && !postponement.IsAll {
-			ca.deducted += postponement.Time
+			ca.postponed += postponement.Time
 		}
 	}
 }
@@ -146,8 +146,8 @@ func (a *audit) reportOriginalDues() {
 
 	count := i18n.T("%d {case is|cases are} on time only by the office's own unconfirmed record", all.count)
 	message := i18n.Join([]i18n.Text{count, i18n.Verbatim(shown.list(maxActCases))}, "")
-	if a.deducted > 0 {
-		message = i18n.T("%v; working time gained or moved: %v", message, calendar.DurationText(a.deducted))
+	if a.postponed > 0 {
+		message = i18n.T("%v; working time gained or moved: %v", message, calendar.DurationText(a.postponed))
 	}
 	a.reportTally(auditview.CheckOriginalDue, all, message)
 }

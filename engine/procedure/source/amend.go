@@ -76,7 +76,7 @@ type AmendedStep struct {
 func Amend(published, base, draft []byte, version int) Amendment {
 	publishedReader, file := parseYAML("", published)
 	draftReader, next := parseYAML("", draft)
-	if file == nil || !hasTable(next) {
+	if file == nil || !isMergeable(next) {
 		return Amendment{File: draft, IsChanged: true}
 	}
 
@@ -88,9 +88,9 @@ func Amend(published, base, draft []byte, version int) Amendment {
 	maps.Copy(notes.after, draftNotes.after)
 
 	var merge merger
-	before := substanceOf(file)
+	before := comparableContent(file)
 	_, former := parseYAML("", base)
-	if !hasTable(file) { // the file is in the long form, or is malformed
+	if !isMergeable(file) { // the file is in the long form, or is malformed
 		file = keepOpening(file)
 		former = nil
 		merge.lose(i18n.T("all steps and rules of the version that was written by hand, including any step for payment and any rule on who may file"))
@@ -106,11 +106,11 @@ func Amend(published, base, draft []byte, version int) Amendment {
 
 	draftNames := keysOf(next.get("steps")) // save the names before the steps are renamed
 	isRestated := false
-	if hasTable(former) {
+	if isMergeable(former) {
 		nameAsPublished(former, next, file)
 		// The new annex may make the same change as an earlier manual edit, so that the merge changes nothing. A new
 		// version is still needed, because otherwise the next amendment would use an outdated base.
-		isRestated = substanceOf(former) != substanceOf(next)
+		isRestated = comparableContent(former) != comparableContent(next)
 	} else { // the base is missing or unusable
 		nameAsPublished(nil, next, file)
 		former = assumeBase(file, next)
@@ -121,7 +121,7 @@ func Amend(published, base, draft []byte, version int) Amendment {
 	putAmount(file, "version", strconv.Itoa(version))
 	return Amendment{
 		File:      []byte(notes.file(file)),
-		IsChanged: isRestated || substanceOf(file) != before,
+		IsChanged: isRestated || comparableContent(file) != before,
 		Lost:      merge.lost,
 		Steps:     amendedSteps(file.get("steps"), draftNames, keysOf(next.get("steps"))),
 	}
@@ -153,18 +153,18 @@ func amendedSteps(steps *node, draftNames, names []string) map[string]AmendedSte
 	return amended
 }
 
-// hasTable reports whether root is a well-formed procedure file in the short form, which lists steps instead of states.
+// isMergeable reports whether root is a well-formed procedure file in the short form, which lists steps instead of states.
 // Only such files can be merged step by step. It returns false for nil.
-func hasTable(root *node) bool { return root != nil && fitsTable(root) && root.hasKey("steps") }
+func isMergeable(root *node) bool { return root != nil && fitsTable(root) && root.hasKey("steps") }
 
 // editionKeys are the top-level keys that identify a version of a procedure and its sources, as opposed to its content.
 // [Amend] excludes these keys from the normal merge, and ignores them when it decides whether the procedure has
 // changed.
 var editionKeys = []string{"procedure", "version", "legal", annexKey}
 
-// substanceOf serialises a procedure file for comparison with another version. The result is a single line. It omits
+// comparableContent serialises a procedure file for comparison with another version. The result is a single line. It omits
 // the [editionKeys], such as the version number, so that it changes only if the procedure's content changes.
-func substanceOf(root *node) string {
+func comparableContent(root *node) string {
 	isOfEdition := func(p pair) bool { return slices.Contains(editionKeys, p.key.text) }
 	rest := &node{kind: mapNode, pairs: slices.DeleteFunc(slices.Clone(root.pairs), isOfEdition)}
 	return rest.inline()
@@ -179,7 +179,7 @@ func substanceOf(root *node) string {
 //
 // Call [nameAsPublished] first, so that corresponding steps have the same names.
 func assumeBase(file, draft *node) *node {
-	base := statedIn(file, draft)
+	base := keysSharedWith(file, draft)
 
 	// The file may have extra national procedure codes, or codes with a province's suffix. If its codes include the
 	// draft's, make the base equal the draft, so that the merge sees no change and keeps them.
@@ -198,20 +198,20 @@ func assumeBase(file, draft *node) *node {
 
 	steps := &node{kind: mapNode}
 	for _, step := range file.get("steps").entries() {
-		steps.put(step.key.text, assumeRow(step.value, draft.get("steps").get(step.key.text)))
+		steps.put(step.key.text, assumeStep(step.value, draft.get("steps").get(step.key.text)))
 	}
 	base.put("steps", steps)
 	return base
 }
 
-// assumeRow invents the base for one step in a three-way merge, for use when the procedure has no previous import; see
+// assumeStep invents the base for one step in a three-way merge, for use when the procedure has no previous import; see
 // [assumeBase]. The step parameter is the published step. The row parameter is the newly imported version of that step,
 // or nil if the import removes it.
 //
 // The result is a copy of some of the step's keys. The merge may replace or remove those keys silently. It treats the
 // other keys as manual edits, and warns if it discards them.
-func assumeRow(step, row *node) *node {
-	base := statedIn(step, row)
+func assumeStep(step, row *node) *node {
+	base := keysSharedWith(step, row)
 
 	// These keys come from the imported table, so let the merge remove them if the new row has no value for them.
 	for _, key := range []string{"duty", "written", "owner", "at", "waits_for"} {
@@ -249,16 +249,16 @@ func assumeRow(step, row *node) *node {
 	return base
 }
 
-// statedIn returns a copy of a YAML map from the published file, with only those keys that the draft's map also has.
+// keysSharedWith returns a copy of a YAML map from the published file, with only those keys that the draft's map also has.
 // Nested maps are filtered recursively.
-func statedIn(published, draft *node) *node {
+func keysSharedWith(published, draft *node) *node {
 	stated := &node{kind: mapNode}
 	for _, entry := range published.pairs {
 		other := draft.get(entry.key.text)
 		switch {
 		case other == nil:
 		case entry.value.kind == mapNode && other.kind == mapNode:
-			stated.put(entry.key.text, statedIn(entry.value, other))
+			stated.put(entry.key.text, keysSharedWith(entry.value, other))
 		default:
 			stated.put(entry.key.text, entry.value)
 		}

@@ -22,7 +22,7 @@ func nameAsPublished(base, draft, file *node) {
 	rows := draft.get("steps").pairs
 	if base == nil { // there is no previous import, so match the draft directly with the published steps
 		renameSteps(rows, published, alignRows(published, rows, rowSimilarity))
-		barByEvent(rows, file)
+		translateNotBy(rows, file)
 		return
 	}
 
@@ -51,15 +51,15 @@ func nameAsPublished(base, draft, file *node) {
 		}
 	}
 	renameSteps(rows, known, continued)
-	barByEvent(slices.Concat(former, rows), file)
+	translateNotBy(slices.Concat(former, rows), file)
 }
 
-// barByEvent translates the "not_by" lists of imported steps (rows) to the event names of the published procedure file.
+// translateNotBy translates the "not_by" lists of imported steps (rows) to the event names of the published procedure file.
 // The rows are modified in place.
 //
 // A not_by list separates duties: whoever performed one of the listed actions is barred from the step. An import lists
 // those actions by step name. The published file lists them by event name, which may be different.
-func barByEvent(rows []pair, file *node) {
+func translateNotBy(rows []pair, file *node) {
 	for _, row := range rows {
 		for _, barred := range row.value.get("not_by").members() {
 			if step := file.get("steps").get(barred.text); step != nil {

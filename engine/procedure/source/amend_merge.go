@@ -220,7 +220,7 @@ func mergeOpeningNeeds(file, base, draft *node) {
 // References to removed steps are deleted. Manual edits that cannot be kept are recorded in m.lost.
 func (m *merger) mergeSteps(file, base, draft *node) {
 	published := cmp.Or(file.get("steps"), &node{kind: mapNode}) // absent if Amend has discarded the file's rules
-	formerOwners := ownersOf(published)
+	formerOwners := roleNamesUsedBy(published)
 
 	steps := &node{kind: mapNode}
 	var dropped, removedByHand []pair
@@ -407,7 +407,7 @@ var declarationSections = []string{"roles", "documents", "data"}
 // declarations, then the imported ones. If a name occurs twice, the published declaration is used.
 func restoreDeclarations(file, declared *node) {
 	steps := file.get("steps")
-	used := ownersOf(steps)
+	used := roleNamesUsedBy(steps)
 	for _, step := range steps.pairs {
 		for _, need := range slices.Concat(step.value.get("needs").texts(), step.value.get("issues").texts()) {
 			used = append(used, strings.TrimSuffix(need, "?"))

@@ -59,7 +59,7 @@ func RoleNeeds(m *procedure.Machine) (needs []RoleNeed) {
 // A pair is returned only if it is unambiguous: each of the two actions must be limited to a single role.
 func separationNeeds(m *procedure.Machine, state *procedure.State, transition *procedure.Transition) (needs []RoleNeed) {
 	for _, event := range transition.NotBy {
-		role, earlier := onlyMaker(m, transition.Event, state), onlyMaker(m, event, m.States...)
+		role, earlier := soleRole(m, transition.Event, state), soleRole(m, event, m.States...)
 		if role != nil && earlier != nil {
 			needs = append(needs, RoleNeed{Role: role.Name, Title: role.Title, ApartFrom: earlier.Name})
 		}
@@ -67,9 +67,9 @@ func separationNeeds(m *procedure.Machine, state *procedure.State, transition *p
 	return needs
 }
 
-// onlyMaker returns the role that performs the event in the given states, if there is exactly one. It returns nil if
+// soleRole returns the role that performs the event in the given states, if there is exactly one. It returns nil if
 // several roles may perform the event, or if somebody without a role may, such as the applicant.
-func onlyMaker(m *procedure.Machine, event string, states ...*procedure.State) *procedure.Named {
+func soleRole(m *procedure.Machine, event string, states ...*procedure.State) *procedure.Named {
 	var makers []string
 	if event == procedure.OpenEvent {
 		makers = slices.Clone(m.Open.By)

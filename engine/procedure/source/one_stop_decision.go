@@ -115,5 +115,5 @@ func (x *expansion) reissue() procedure.TransitionDef {
 // case goes back as if the deciding step had returned it for rework. If the deciding step cannot return cases, work
 // restarts in the deciding step itself.
 func (x *expansion) reissuingStep() string {
-	return cmp.Or(x.returnOf(x.deciding), x.steps[x.deciding].state.Name)
+	return cmp.Or(x.returnTarget(x.deciding), x.steps[x.deciding].state.Name)
 }

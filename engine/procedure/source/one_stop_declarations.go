@@ -122,10 +122,10 @@ func (s *shortForm) stepNeeds(name string) bool {
 	return slices.ContainsFunc(s.steps, func(row step) bool { return hasNeed(row.transition.Needs, name) })
 }
 
-// declareEnding declares the standard documents and fields that generated transitions ask for, such as the draft of the
+// declareTemplateInputs declares the standard documents and fields that generated transitions ask for, such as the draft of the
 // result and the result's number. It skips those that the procedure file already declares, and those that no transition
 // uses.
-func (x *expansion) declareEnding() {
+func (x *expansion) declareTemplateInputs() {
 	for _, document := range endingDocuments {
 		if x.isNeeded(document.Name) && !x.isDeclared(document.Name) {
 			x.def.Documents = append(x.def.Documents, document)

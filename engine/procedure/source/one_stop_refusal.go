@@ -52,7 +52,7 @@ func (x *expansion) addRefusal() {
 	}
 
 	signer := x.ownSigner()
-	clerk := x.sealAfter(signer)
+	clerk := x.clerkStepAfter(signer)
 	hasClerk := clerk != signer
 
 	if isProposed {

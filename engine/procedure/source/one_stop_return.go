@@ -15,7 +15,7 @@ import (
 // sendBack returns a slice with the one transition that sends a case from step i back to an earlier step. It returns
 // nil if step i cannot send cases back.
 func (x *expansion) sendBack(i int) []procedure.TransitionDef {
-	to := x.returnOf(i)
+	to := x.returnTarget(i)
 	if to == "" {
 		return nil
 	}
@@ -38,13 +38,13 @@ func sendBackTo(state string) procedure.TransitionDef {
 	}
 }
 
-// returnOf returns the name of the earlier step to which step i may send a case back for rework. It returns "" if step
+// returnTarget returns the name of the earlier step to which step i may send a case back for rework. It returns "" if step
 // i may not send cases back.
 //
 // The procedure file can name the earlier step with the key "back_to". By default, a step sends cases back to the
 // nearest step whose work it reviews. For example, a head's approval sends them back to the officer who prepared them.
 // [expansion.firstReturnable] limits how far back the default can be.
-func (x *expansion) returnOf(i int) string {
+func (x *expansion) returnTarget(i int) string {
 	row := &x.steps[i]
 	if row.backTo != "" {
 		return row.backTo

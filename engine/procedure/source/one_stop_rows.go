@@ -66,10 +66,10 @@ func hasRank(role string) bool {
 	return procedure.IsRank(rank)
 }
 
-// isOnlyWritten reports whether an entry in the procedure file's "roles" section only supplies a title, and is not a
+// isTitleOnly reports whether an entry in the procedure file's "roles" section only supplies a title, and is not a
 // role that the procedure uses. For example, "finance" may be listed only to give a title to the department in
 // "head@finance". Likewise, a rank such as "head" may be listed although it acts only inside another office.
-func (s *shortForm) isOnlyWritten(name string) bool {
+func (s *shortForm) isTitleOnly(name string) bool {
 	if s.usesRole(name) {
 		return false
 	}

@@ -138,7 +138,7 @@ func (n *node) take(name string) pair {
 // [Table.File].
 func (t *Table) putSteps(root *node, classify func(string) string) {
 	old := cmp.Or(root.get("steps"), &node{kind: mapNode})
-	formerOwners := ownersOf(old)
+	formerOwners := roleNamesUsedBy(old)
 	asRead := slices.Clone(old.pairs)
 	// Work on a copy, and leave the old steps in root until the end, because putOffice uses them to tell offices from
 	// owners.
@@ -244,7 +244,7 @@ func (t *Table) putDecision(steps *node, rows []pair) {
 // edit.
 func dropUnusedRoles(root *node, former []string, steps *node) {
 	for _, role := range former {
-		if roles := root.get("roles"); roles != nil && !slices.Contains(ownersOf(steps), role) {
+		if roles := root.get("roles"); roles != nil && !slices.Contains(roleNamesUsedBy(steps), role) {
 			roles.put(role, nil)
 			root.putMap("roles", roles)
 		}
@@ -253,10 +253,10 @@ func dropUnusedRoles(root *node, former []string, steps *node) {
 
 func (s TableStep) isEmpty() bool { return tidy(s.Office+s.Who+s.Within+s.Duty) == "" }
 
-// ownersOf returns the names of all the roles that a YAML map of steps may refer to. Each step contributes its owner
+// roleNamesUsedBy returns the names of all the roles that a YAML map of steps may refer to. Each step contributes its owner
 // (such as "head@finance"), the owner's department ("finance"), and the other office that does the step. The result may
 // contain duplicates and empty strings.
-func ownersOf(steps *node) (roles []string) {
+func roleNamesUsedBy(steps *node) (roles []string) {
 	for _, p := range steps.pairs {
 		role := p.value.get("owner").String()
 		_, body := procedure.SplitRole(role)

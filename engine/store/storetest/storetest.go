@@ -223,7 +223,7 @@ func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID
 		if i == k-1 && command != uuid.Nil {
 			e.Command = command
 		}
-		checkpoint(&e, district, c)
+		fillRecord(&e, district, c)
 		ch.Entries = append(ch.Entries, e)
 	}
 
@@ -232,8 +232,8 @@ func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID
 	return ch
 }
 
-// checkpoint sets e.Bytes and e.Hash to dummy content that is unique to the entry.
-func checkpoint(e *store.Record, district string, c uuid.UUID) {
+// fillRecord sets e.Bytes and e.Hash to dummy content that is unique to the entry.
+func fillRecord(e *store.Record, district string, c uuid.UUID) {
 	e.Bytes = []byte(fmt.Sprintf("%s\x00%s\x00%d\x00%s", district, c, e.Seq, e.Command))
 	e.Hash = sha256.Sum256(e.Bytes)
 }

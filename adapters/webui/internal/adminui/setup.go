@@ -97,7 +97,7 @@ func SetUp(req *ui.Request) error {
 		// After a double click, the first request has already used up the link. Give the second request the same
 		// result.
 		if invitation := req.Access.SetupInvitation(req.Ctx(), form.link, form.attempt); invitation != "" {
-			return form.leadToPassword(invitation)
+			return form.redirectToPassword(invitation)
 		}
 		return err
 	}
@@ -134,7 +134,7 @@ func SetUp(req *ui.Request) error {
 			return refused
 		}
 	} else { // a GET, or another button, such as the one that adds pasted rows
-		form.forgiveGaps()
+		form.clearEmptyInputErrors()
 	}
 
 	status := http.StatusOK
@@ -413,7 +413,7 @@ func (s *setup) askChair() {
 	choices = append(choices, view.Choice{Value: noChair, Title: s.Tr("Not in this list")})
 	s.page.Chair = s.chooseChair(likely, "", choices).Required()
 	if chair := s.page.Chair.Value(); chair != "" && chair != noChair {
-		s.putUnder(chair)
+		s.setChair(chair)
 	}
 }
 
@@ -505,9 +505,9 @@ func (s *setup) completeStaff() {
 	}
 }
 
-// forgiveGaps clears the validation errors of required inputs that are still empty. It is called when the set-up form
+// clearEmptyInputErrors clears the validation errors of required inputs that are still empty. It is called when the set-up form
 // is shown without Finish having been pressed, because the user is still filling it in.
-func (s *setup) forgiveGaps() {
+func (s *setup) clearEmptyInputErrors() {
 	for _, in := range s.All {
 		if in.IsRequired && s.Posted.Get(in.Name) == "" {
 			in.Problem = ""
@@ -561,7 +561,7 @@ func (s *setup) create(administrator string) error {
 	if err != nil {
 		return err
 	}
-	return s.leadToPassword(invitation)
+	return s.redirectToPassword(invitation)
 }
 
 // collectWarnings validates the new district's configuration by loading it in a dry run. It appends the resulting
@@ -576,7 +576,7 @@ func (s *setup) collectWarnings() error {
 	}
 
 	for _, caution := range tried.Districts[0].Cautions {
-		if warning := s.inWords(caution); !slices.Contains(s.page.Warnings, warning) {
+		if warning := s.formatForUser(caution); !slices.Contains(s.page.Warnings, warning) {
 			s.page.Warnings = append(s.page.Warnings, warning)
 		}
 	}
@@ -588,10 +588,10 @@ func setupFile(f *organisation.File) source.File {
 	return source.File{Name: "setup", Text: source.FormatDistrict(f)}
 }
 
-// leadToPassword ends the set-up by redirecting the new administrator to choose a password. The invitation is a token
+// redirectToPassword ends the set-up by redirecting the new administrator to choose a password. The invitation is a token
 // that permits this. Afterwards the administrator of a province goes on to import its districts, and any other
 // administrator goes on to invite the staff.
-func (s *setup) leadToPassword(invitation string) error {
+func (s *setup) redirectToPassword(invitation string) error {
 	next := "/admin/invitation"
 	if s.R.URL.Query().Has("province") {
 		next = "/admin/members"

@@ -10,12 +10,12 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// usualHolders helps the set-up form to guess who performs each role. It maps a role or a department of the shipped
+// rolePatterns helps the set-up form to guess who performs each role. It maps a role or a department of the shipped
 // procedures to regular expressions, best first. Each expression is matched against the unit names in the staff list,
 // and then against the job titles.
 //
 // The text is first normalised with [i18n.Fold], so "Một cửa" (one-stop desk) becomes "motcua".
-var usualHolders = map[string][]string{
+var rolePatterns = map[string][]string{
 	"one_stop":  {"motcua|hanhchinhcong|pvhcc|tiepnhan|desk|onestop"},
 	"reception": {"tiepcongdan", "vanphong|office"},
 	"clerk":     {"vanthu|registry", "vanphong|office", "motcua|hanhchinhcong|desk"},
@@ -38,7 +38,7 @@ var outsideRoles = []string{"van_phong_dang_ky"}
 // guess is either a whole unit or one officer. It has the form "UNIT" or "UNIT LOGIN", as [change.fillRoles] expects,
 // and is "" if there is no guess.
 func (s *setup) suggest(role neededRole) string {
-	found := s.usuallyHolding(role.Name)
+	found := s.likelyStaffFor(role.Name)
 	if found == nil { // nobody in the staff list matches
 		if slices.Contains(outsideRoles, role.Name) {
 			return ui.OutsideUnit
@@ -70,10 +70,10 @@ func (s *setup) suggest(role neededRole) string {
 	return first.post()
 }
 
-// usuallyHolding returns the members of the staff list who are likely to perform a role, judging by their units and job
-// titles. The map usualHolders has patterns for each role, best first. The result comes from the first pattern that
+// likelyStaffFor returns the members of the staff list who are likely to perform a role, judging by their units and job
+// titles. The map rolePatterns has patterns for each role, best first. The result comes from the first pattern that
 // matches anybody, and is nil if none does.
-func (s *setup) usuallyHolding(role string) []staffMember {
+func (s *setup) likelyStaffFor(role string) []staffMember {
 	// The role "decider" normally belongs to the district's chair (its leader), and the form has already asked who that
 	// is.
 	if role == "decider" {
@@ -87,7 +87,7 @@ func (s *setup) usuallyHolding(role string) []staffMember {
 	postOf := func(member staffMember) string { return member.Post }
 	// Try the role's own name last, because a department such as "kinh_te" is usually named like its unit.
 	ownName := strings.ReplaceAll(role, "_", "")
-	for _, expression := range slices.Concat(usualHolders[role], []string{ownName}) {
+	for _, expression := range slices.Concat(rolePatterns[role], []string{ownName}) {
 		pattern := regexp.MustCompile(expression)
 		if found := s.staffMatching(pattern, unitOf); found != nil {
 			return found
@@ -111,7 +111,7 @@ func (s *setup) staffMatching(pattern *regexp.Regexp, cell func(staffMember) str
 }
 
 // spelledOut expands the abbreviated title of a unit that every Vietnamese ward has, so that the patterns in
-// usualHolders can match it. For example, "VH-XH" becomes "Phòng Văn hóa - Xã hội" (Culture and Society Division). Any
+// rolePatterns can match it. For example, "VH-XH" becomes "Phòng Văn hóa - Xã hội" (Culture and Society Division). Any
 // other title is returned unchanged.
 func spelledOut(title string) string {
 	//i18n:keep vocabulary

@@ -151,7 +151,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 			continue
 		}
 		in := c.Choose("role."+role.Name, label, suggest(role), "", append(slices.Clip(choices), outside))
-		in.WithHint(c.someOf(role.procedures)).Required()
+		in.WithHint(c.summariseTitles(role.procedures)).Required()
 
 		// Collect the roles of outside bodies, because they share their officers and fillOutside asks for those
 		// officers once. The answer is empty until the user has chosen.
@@ -184,7 +184,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 // stays unassigned, and the front desk records the office's answers.
 func (c *change) askOffice(role neededRole, label string, choices []view.Choice) {
 	in := c.Choose("role."+role.Name, label, "", c.Tr("Another body; the desk records its answers"), choices)
-	in.WithHint(c.someOf(role.procedures))
+	in.WithHint(c.summariseTitles(role.procedures))
 	if answer := in.Value(); answer != "" {
 		c.giveRole(role, answer)
 	}
@@ -292,7 +292,7 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 		// The role is still unfilled, so ask the user. Either it has another rank, such as "signer", or the unit has no
 		// head or no other officers.
 		label := c.Tr("Who is «%s»?", role.Title.In(c.Lang))
-		in := c.Choose("role."+role.Name, label, "", "", c.posts()).WithHint(c.someOf(role.procedures)).Required()
+		in := c.Choose("role."+role.Name, label, "", "", c.posts()).WithHint(c.summariseTitles(role.procedures)).Required()
 		if in.Value() != "" {
 			c.addRank(unit.ID, officerOf(in.Value()), rank)
 		}

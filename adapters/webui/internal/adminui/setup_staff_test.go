@@ -71,7 +71,7 @@ func TestTheRolesOfAbbreviatedUnitsAreGuessed(t *testing.T) {
 		{staffRow: staffRow{Unit: "VP HĐND&UBND"}},
 	}}
 	for i, role := range []string{"one_stop", "kinh_te", "van_phong"} {
-		if found := s.usuallyHolding(role); len(found) != 1 || found[0].Unit != s.staff[i].Unit {
+		if found := s.likelyStaffFor(role); len(found) != 1 || found[0].Unit != s.staff[i].Unit {
 			t.Errorf("%s is guessed to be %v", role, found)
 		}
 	}

@@ -22,7 +22,7 @@ func (c *change) editWard() error {
 
 	current := ui.Deref(c.topUnit()).Head
 	if chair := c.chooseChair(current, c.Tr("Nobody yet"), c.officers()).Value(); chair != current {
-		c.putUnder(chair)
+		c.setChair(chair)
 	}
 
 	c.askDate()
@@ -48,7 +48,7 @@ func (c *change) chooseChair(current, none string, people []view.Choice) *forms.
 		c.Tr("The chair can read and reassign the cases of all units, and send reminders about them."))
 }
 
-// committeeUnit is the id that putUnder gives to the district's top unit, the People's Committee, if it has to create
+// committeeUnit is the id that setChair gives to the district's top unit, the People's Committee, if it has to create
 // that unit.
 const committeeUnit = "committee"
 
@@ -74,10 +74,10 @@ func (a *Administration) topUnit() *organisation.Unit {
 	return top
 }
 
-// putUnder puts the district's units under the given chair, the officer who leads the district. It makes that officer
+// setChair puts the district's units under the given chair, the officer who leads the district. It makes that officer
 // the head of the top unit, and creates the top unit if necessary. Every other unit without a parent becomes a subunit
 // of the top unit, except ui.OutsideUnit, which stands for bodies outside the district.
-func (c *change) putUnder(chair string) {
+func (c *change) setChair(chair string) {
 	top := c.topUnit()
 	if top == nil {
 		committee := organisation.Unit{

@@ -20,9 +20,9 @@ type workList struct {
 	Remaining            int // the number of cases on later pages
 }
 
-// worklistWork returns the user's worklist, a compact index of all the cases that wait for the user. Use readWork to
+// loadWorklist returns the user's worklist, a compact index of all the cases that wait for the user. Use readWork to
 // load the details of the cases to display. The error is ErrDenied if the user's job does not involve cases.
-func worklistWork(req *ui.Request) (view.Worklist, error) {
+func loadWorklist(req *ui.Request) (view.Worklist, error) {
 	found, err := caselist.FindCases(req, req.Client, view.Query{Mine: req.User.Officer, Worklist: true})
 	return found.Worklist, err
 }

@@ -70,7 +70,7 @@ func (p *annexPage) correct(ctx context.Context, posted url.Values, options anne
 	}
 
 	draft.apply(posted)
-	if draft.acceptsNobody(before.Questions) {
+	if draft.acceptsStepWithoutActor(before.Questions) {
 		return draft.formerFocus(posted), ui.BadRequest(nil, "a step does not say who does it; choose a role for that step")
 	}
 
@@ -85,7 +85,7 @@ func (p *annexPage) correct(ctx context.Context, posted url.Values, options anne
 		return draft.formerFocus(posted), err
 	}
 	// If any rows were unchecked, import once more, so that the report lists their questions as open.
-	if reopenChangedFigures(before, p.Report) {
+	if reopenChangedTimes(before, p.Report) {
 		if err := p.readRows(ctx, p.Report.Worksheet.Rows, options); err != nil {
 			p.Report = before // undo the first readRows
 			return draft.formerFocus(posted), err
@@ -133,14 +133,14 @@ func (p *annexPage) readRows(ctx context.Context, rows []annex.Row, options anne
 	return p.read(ctx, content, options)
 }
 
-// reopenChangedFigures makes the importer ask again about time limits that have changed since the user accepted them.
+// reopenChangedTimes makes the importer ask again about time limits that have changed since the user accepted them.
 // For example, a user may accept a total that differs from the sum of the steps. That acceptance must not also hide a
 // later typing mistake in a step.
 //
 // It compares the importer's reports from before and after the user's latest corrections. If the figures of an answered
 // question have changed, it clears IsChecked in that question's rows of after.Worksheet. It reports whether there was
 // any such question.
-func reopenChangedFigures(before, after *annex.Report) (hasReopened bool) {
+func reopenChangedTimes(before, after *annex.Report) (hasReopened bool) {
 	wasAsked := map[string]bool{} // keyed by the question's text, which includes the figures
 	for _, question := range slices.Concat(before.Questions, before.Answered) {
 		wasAsked[question.Text] = true
@@ -403,12 +403,12 @@ func (c *correction) confirm(joined string) {
 	}
 }
 
-// acceptsNobody reports whether the user has accepted an imported step without saying who performs it. The open
+// acceptsStepWithoutActor reports whether the user has accepted an imported step without saying who performs it. The open
 // parameter lists the importer's unanswered questions from before the form was posted.
 //
 // The importer asks who performs a step if the document names nobody. The page suggests no role for such a step, so
 // accepting it unchanged would accept a role that the user has not seen. The caller rejects such a form.
-func (c *correction) acceptsNobody(open []annex.Question) bool {
+func (c *correction) acceptsStepWithoutActor(open []annex.Question) bool {
 	isCheckedStep := func(i int) bool { return c.rows[i].Kind == annex.KindStep && c.rows[i].IsChecked }
 	return slices.ContainsFunc(open, func(question annex.Question) bool {
 		return question.Code == annex.QuestionActor && slices.ContainsFunc(question.Rows, isCheckedStep)

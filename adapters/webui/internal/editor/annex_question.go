@@ -97,7 +97,7 @@ func (v *worksheetView) controls(question *annex.Question) []*forms.Input {
 	switch question.Code {
 	case annex.QuestionColumn:
 		var lists []*forms.Input
-		for _, column := range v.doubtedColumns(rows[0]) {
+		for _, column := range v.questionedColumns(rows[0]) {
 			lists = append(lists, v.meaningList(rows, column))
 		}
 		return lists
@@ -115,13 +115,13 @@ func (v *worksheetView) controls(question *annex.Question) []*forms.Input {
 	return nil
 }
 
-// doubtedColumns returns the indexes of the columns that the user must check in an imported table. The importer asks
+// questionedColumns returns the indexes of the columns that the user must check in an imported table. The importer asks
 // for this check when a table has more than one column of time limits.
 //
 // If some columns were read as limits for a class of districts, such as remote districts, the result lists only those.
 // Otherwise it lists all the time columns. The given row must be of [annex.KindColumns], which holds the meaning of
 // each column.
-func (v *worksheetView) doubtedColumns(row int) []int {
+func (v *worksheetView) questionedColumns(row int) []int {
 	var ordinary, ofClasses []int
 	for column, meaning := range v.rows[row].Cells {
 		switch {
@@ -215,7 +215,7 @@ func (v *worksheetView) answer(question *annex.Question) string {
 	switch {
 	case question.Code == annex.QuestionColumn:
 		var titles []string
-		for _, column := range v.doubtedColumns(question.Rows[0]) {
+		for _, column := range v.questionedColumns(question.Rows[0]) {
 			titles = append(titles, v.meaningTitle(row.Cells[column]))
 		}
 		return strings.Join(titles, ", ")

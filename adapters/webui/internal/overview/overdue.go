@@ -88,7 +88,7 @@ func (b *overviewBuilder) overdueRow(c *view.ListedCase, overdue *view.OverdueCa
 		Assignee:   assigneeName,
 		Step:       c.StateTitle,
 		Reminder:   b.reminder(c),
-		Transition: b.followUpTransition(c),
+		Transition: b.followUpButton(c),
 	}
 
 	for _, share := range ui.FirstN(overdue.Shares, caselist.MaxShareCells) {
@@ -132,10 +132,10 @@ func (b *overviewBuilder) shareCell(share view.Share) shareCell {
 	return cell
 }
 
-// followUpTransition returns the button with which a leader follows up on an overdue case, or nil. It offers the first
+// followUpButton returns the button with which a leader follows up on an overdue case, or nil. It offers the first
 // action that the user can take: read an explanation, assign an unassigned case, or remind the assignee. It does not
 // offer a second reminder on the same day.
-func (b *overviewBuilder) followUpTransition(c *view.ListedCase) *ui.TransitionButton {
+func (b *overviewBuilder) followUpButton(c *view.ListedCase) *ui.TransitionButton {
 	isRemindedToday := slices.ContainsFunc(c.Prompts, func(p view.Prompt) bool {
 		return p.Kind == journal.Reminded && c.Calendar.DateOf(p.At) == c.Calendar.DateOf(b.doc.Until)
 	})

@@ -282,7 +282,7 @@ func compare(ctx context.Context, opts Options, db database, districts int, step
 		contenders = append(contenders, &contender{row: Row{Contender: "engine", Callers: callers}, run: fix.run})
 	}
 	// Skip this contender on Citus, which cannot run Command.InTx.
-	if canJoin(ctx, db) {
+	if supportsInTx(ctx, db) {
 		contenders = append(contenders, &contender{row: Row{Contender: "in-tx", Callers: ceilingCallers}, run: fix.runInTx})
 	}
 

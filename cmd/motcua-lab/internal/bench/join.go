@@ -15,11 +15,11 @@ const (
 	sqlOwnRow   = `insert into bench_payment values ($1, $2)`
 )
 
-// canJoin reports whether the database supports Command.InTx, which runs an application's SQL in a command's
+// supportsInTx reports whether the database supports Command.InTx, which runs an application's SQL in a command's
 // transaction. The benchmark of that feature is skipped if the result is false, as it is on Citus.
 //
-// If the database cannot be opened, canJoin returns true, so that the benchmark runs and reports the error.
-func canJoin(ctx context.Context, p database) bool {
+// If the database cannot be opened, supportsInTx returns true, so that the benchmark runs and reports the error.
+func supportsInTx(ctx context.Context, p database) bool {
 	s, pool, err := p.openWithProgram(ctx)
 	if err != nil {
 		return true

@@ -259,10 +259,10 @@ func (c *Checker) SearchPastHidden(
 	}
 }
 
-// WithoutHiddenTransitions filters the report of how a configuration change affects cases, for example by reassigning
+// WithoutHiddenAdjustments filters the report of how a configuration change affects cases, for example by reassigning
 // them. It removes the items about cases that are hidden from the caller, such as confidential cases. It modifies the
 // slice.
-func (c *Checker) WithoutHiddenTransitions(
+func (c *Checker) WithoutHiddenAdjustments(
 	ctx context.Context, moved []scheduler.Adjustment,
 ) ([]scheduler.Adjustment, error) {
 	keyOf := func(a *scheduler.Adjustment) store.Key { return record.CaseKey(a.District, a.Case) }

@@ -50,7 +50,7 @@ func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
 			continue
 		}
 
-		labels, err := r.writtenLabels(ctx, name)
+		labels, err := r.publishedLabels(ctx, name)
 		if err != nil {
 			return errmap.Wrap(err)
 		}
@@ -61,10 +61,10 @@ func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
 	return nil
 }
 
-// writtenLabels returns the display titles that the named procedure declares, or nil if it is not published. It is used
+// publishedLabels returns the display titles that the named procedure declares, or nil if it is not published. It is used
 // to show a child case within its parent. The parent does not record which version the child uses, so the titles of all
 // published versions are merged. The newest version takes precedence.
-func (r *Reader) writtenLabels(ctx context.Context, name string) (*presenter.Labels, error) {
+func (r *Reader) publishedLabels(ctx context.Context, name string) (*presenter.Labels, error) {
 	labels := r.latestLabels[name]
 	if labels != nil {
 		return labels, nil

@@ -23,7 +23,7 @@ import (
 type Reader struct {
 	*snapshot.Snapshot
 	rights *authz.Checker
-	// latestLabels caches the results of writtenLabels by procedure name, because listing the versions reads the store.
+	// latestLabels caches the results of publishedLabels by procedure name, because listing the versions reads the store.
 	latestLabels map[string]*presenter.Labels
 }
 
@@ -133,7 +133,7 @@ func (r *Reader) DescribeFully(ctx context.Context, stored txn.StoredCase) (*pre
 }
 
 // addEntries loads a case's journal into c.Entries, along with the details of its procedure. It redacts references to
-// other cases that the caller must not see; see hideOriginals.
+// other cases that the caller must not see; see hideDuplicateOf.
 //
 // It also updates c.File to match the entries. Unless the call is a read-only query, the case may have changed since it
 // was first read.
@@ -147,7 +147,7 @@ func (r *Reader) addEntries(ctx context.Context, c *presenter.Case) (err error) 
 	c.File = journal.Case
 	c.Head = journal.Head
 	c.ETag = journal.ETag
-	if err := r.hideOriginals(ctx, c); err != nil {
+	if err := r.hideDuplicateOf(ctx, c); err != nil {
 		return err
 	}
 
@@ -163,10 +163,10 @@ func (r *Reader) addEntries(ctx context.Context, c *presenter.Case) (err error) 
 	return r.AddProcedure(ctx, c)
 }
 
-// hideOriginals redacts the numbers of other cases from c.Entries, if the caller works at another district's front
+// hideDuplicateOf redacts the numbers of other cases from c.Entries, if the caller works at another district's front
 // desk. Such a caller may know only of the cases that their desk received. An entry that marks the case as a duplicate
 // would otherwise reveal the number of the original.
-func (r *Reader) hideOriginals(ctx context.Context, c *presenter.Case) error {
+func (r *Reader) hideDuplicateOf(ctx context.Context, c *presenter.Case) error {
 	isOnlyDesk, err := r.rights.IsOnlyDeskIn(ctx, c.File.District)
 	if err != nil {
 		return err

@@ -31,7 +31,7 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 	if err != nil {
 		return "", err
 	}
-	if err := l.resolveStages(ctx, district, query); err != nil {
+	if err := l.resolveStates(ctx, district, query); err != nil {
 		return "", err
 	}
 
@@ -72,9 +72,9 @@ func (l *Lister) ResolveQuery(ctx context.Context, query *view.Query) (district 
 // maxNames limits the length of ReportFilter.States, because each name costs a lookup.
 const maxNames = 200
 
-// resolveStages replaces the state names that a user typed in query.Report (States, Step, From and To) with the states'
+// resolveStates replaces the state names that a user typed in query.Report (States, Step, From and To) with the states'
 // ids.
-func (l *Lister) resolveStages(ctx context.Context, district string, query *view.Query) error {
+func (l *Lister) resolveStates(ctx context.Context, district string, query *view.Query) error {
 	if len(query.Report.States) > maxNames {
 		return errs.New(errs.ErrInvalid, "a filter may have at most %d names", maxNames)
 	}
@@ -212,10 +212,10 @@ func (l *Lister) checkSearchable(ctx context.Context, procedure, field string) e
 	}
 }
 
-// ConfineQuery checks the list query of a worker, an external program that does automated tasks and acts for no
+// CheckWorkerQuery checks the list query of a worker, an external program that does automated tasks and acts for no
 // officer. It returns ErrDenied unless query.Task is one of the worker's own tasks and the query uses only the filters
 // that workers may use. For any other caller it returns nil. It does not modify query.
-func (l *Lister) ConfineQuery(query *view.Query) error {
+func (l *Lister) CheckWorkerQuery(query *view.Query) error {
 	who := l.Who
 	if !who.IsOutsider() {
 		return nil

@@ -58,7 +58,7 @@ func (b *builder) collectWork(ctx context.Context, district string) error {
 		return err
 	}
 	if b.worklist != nil {
-		err := b.worklistLog(ctx, described, work, upFront)
+		err := b.addLogToWorklist(ctx, described, work, upFront)
 		b.keepLoadedWork(work, district)
 		return err
 	}

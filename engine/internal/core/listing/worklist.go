@@ -109,12 +109,12 @@ func (b *builder) workIndexes() *cache.Recent[string, *workIndex] {
 	return indexes
 }
 
-// worklistLog adds one district's cases and counts to the officer's worklist, b.worklist. It takes the open cases from
+// addLogToWorklist adds one district's cases and counts to the officer's worklist, b.worklist. It takes the open cases from
 // a cache, so that few journals need to be read.
 //
-// The upFront set holds the ids of the cases that are already in b.loaded. worklistLog includes those cases in the
+// The upFront set holds the ids of the cases that are already in b.loaded. addLogToWorklist includes those cases in the
 // counts, but leaves it to [Lister.Worklist] to list them. Any further cases that it has to load are added to the set.
-func (b *builder) worklistLog(
+func (b *builder) addLogToWorklist(
 	ctx context.Context, district *presenter.District, work *workload, upFront map[uuid.UUID]bool,
 ) error {
 	log := district.ConfigLog.District
@@ -132,14 +132,14 @@ func (b *builder) worklistLog(
 	index.noteLeave(work.org, b.At)
 	indexes.Put(log, index, len(index.open)+recentCases)
 
-	if err := b.decodeOutlines(ctx, log, work, index.open, upFront); err != nil {
+	if err := b.decodeWorklistRows(ctx, log, work, index.open, upFront); err != nil {
 		return err
 	}
 	open := slices.DeleteFunc(slices.Clone(index.open), func(c *indexedCase) bool { return upFront[c.summary.Case] })
 	if err := b.countFollowUps(ctx, log, work, open); err != nil {
 		return err
 	}
-	if err := b.worklistIndexed(ctx, district, work, open); err != nil {
+	if err := b.addIndexedToWorklist(ctx, district, work, open); err != nil {
 		return err
 	}
 
@@ -230,13 +230,13 @@ func (index *workIndex) noteLeave(org *organisation.View, now time.Time) {
 	}
 }
 
-// decodeOutlines prepares the cached open cases of the officer's units for a worklist. Each case's stored summary
-// contains an outline: the few details that a worklist shows, encoded as JSON. decodeOutlines decodes the outline into
+// decodeWorklistRows prepares the cached open cases of the officer's units for a worklist. Each case's stored summary
+// contains an outline: the few details that a worklist shows, encoded as JSON. decodeWorklistRows decodes the outline into
 // the case's worklist field.
 //
 // The upFront set holds the cases that are already loaded, which are skipped. If a summary has no usable outline, as
 // after an upgrade, the case is loaded instead and added to that set.
-func (b *builder) decodeOutlines(
+func (b *builder) decodeWorklistRows(
 	ctx context.Context, log string, work *workload, open []*indexedCase, upFront map[uuid.UUID]bool,
 ) error {
 	var lacking []uuid.UUID
@@ -245,7 +245,7 @@ func (b *builder) decodeOutlines(
 			continue
 		}
 
-		if worklist, isTrusted := record.OutlineOf(&c.summary); isTrusted {
+		if worklist, isTrusted := record.WorklistRowOf(&c.summary); isTrusted {
 			c.worklist = worklist
 		} else {
 			lacking = append(lacking, c.summary.Case)
@@ -320,9 +320,9 @@ func (b *builder) readFindings(ctx context.Context, log string, caller [2]string
 	return nil
 }
 
-// worklistIndexed adds to b.worklist those cached open cases that wait for the officer, without reading their journals.
+// addIndexedToWorklist adds to b.worklist those cached open cases that wait for the officer, without reading their journals.
 // It also counts how many cases are assigned to each person in the officer's units.
-func (b *builder) worklistIndexed(
+func (b *builder) addIndexedToWorklist(
 	ctx context.Context, district *presenter.District, work *workload, open []*indexedCase,
 ) error {
 	var keys []store.Key

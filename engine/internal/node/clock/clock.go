@@ -121,7 +121,7 @@ func (c *Clock) Now(ctx context.Context) (time.Time, error) {
 		return time.Time{}, err
 	}
 
-	if c.isDoubted() { // false if Config.Skew is negative
+	if c.checksForJumps() { // false if Config.Skew is negative
 		if err := c.checkTrust(ctx, now); err != nil {
 			return time.Time{}, err
 		}

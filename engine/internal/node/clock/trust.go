@@ -355,7 +355,7 @@ func (c *Clock) Watch(ctx context.Context, poll time.Duration) {
 	var recordedAt time.Time // when the trusted time was last saved; zero forces a save
 	var loggedAt time.Time   // when the untrusted clock was last logged; zero while the clock is trusted
 
-	for c.isDoubted() && ctx.Err() == nil {
+	for c.checksForJumps() && ctx.Err() == nil {
 		now, err := c.Now(ctx)
 		isTrusted := err == nil
 		untrusted, isUntrusted := errors.AsType[*UntrustedClockError](err)
@@ -413,6 +413,6 @@ func (c *Clock) recordJump(ctx context.Context, untrusted *UntrustedClockError) 
 	}
 }
 
-// isDoubted reports whether the clock's readings are checked for jumps. The check is off for a virtual (simulated)
+// checksForJumps reports whether the clock's readings are checked for jumps. The check is off for a virtual (simulated)
 // clock, and if Config.Skew is negative.
-func (c *Clock) isDoubted() bool { return !c.virtual && c.skew >= 0 }
+func (c *Clock) checksForJumps() bool { return !c.virtual && c.skew >= 0 }

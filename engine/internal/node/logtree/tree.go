@@ -58,7 +58,7 @@ func newTree(ctx context.Context, s store.Store, district string, size int64) (*
 	// Search backwards for the last block whose stored hashes are valid. Later blocks may have none yet, or stale ones
 	// from before a restore. Blocks are stored in order, so all earlier blocks have hashes too.
 	for t.kept = size / blockSize; t.kept > 0; t.kept-- {
-		isKept, err := t.isKept(t.kept - 1)
+		isKept, err := t.hasStoredItem(t.kept - 1)
 		if err != nil {
 			return nil, err
 		}
@@ -69,10 +69,10 @@ func newTree(ctx context.Context, s store.Store, district string, size int64) (*
 	return t, nil
 }
 
-// isKept reports whether valid Merkle hashes are stored for a block of log entries. Stored hashes can be stale after a
+// hasStoredItem reports whether valid Merkle hashes are stored for a block of log entries. Stored hashes can be stale after a
 // restore from backup, because the block may have been refilled with different entries. To detect that, each stored
 // item begins with the hash of its block's last entry.
-func (t *tree) isKept(block int64) (bool, error) {
+func (t *tree) hasStoredItem(block int64) (bool, error) {
 	item, err := t.readItem(block)
 	if err != nil {
 		return false, err

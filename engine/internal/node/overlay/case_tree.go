@@ -20,13 +20,13 @@ type caseTree struct {
 
 // member tracks the progress of one case while a [caseTree] fires timers and delivers messages in memory.
 type member struct {
-	key       store.Key
-	seq       int64     // the sequence number of the case's last entry
-	wake      time.Time // when the case's next timer is due, or zero
-	isOpen    bool
-	isLate    bool // the case finished some work late, so a corrected calendar may affect it even after it has ended
-	hasParent bool
-	delivered int64 // the sequence number of the last entry that was checked for messages
+	key         store.Key
+	seq         int64     // the sequence number of the case's last entry
+	wake        time.Time // when the case's next timer is due, or zero
+	isOpen      bool
+	hasLateWork bool // the case finished some work late, so a corrected calendar may affect it even after it has ended
+	hasParent   bool
+	delivered   int64 // the sequence number of the last entry that was checked for messages
 }
 
 // run brings a case and all its related parent and child cases up to the time t.until, in memory. It fires the earliest
@@ -98,12 +98,12 @@ func (t *caseTree) add(ctx context.Context, key store.Key) error {
 	c := read.Case
 	row := &read.Row
 	added := member{
-		key:       key,
-		seq:       row.Seq,
-		wake:      row.Wake,
-		isOpen:    !c.Ended(),
-		isLate:    c.HasLateWork(),
-		hasParent: c.Parent.Case != "",
+		key:         key,
+		seq:         row.Seq,
+		wake:        row.Wake,
+		isOpen:      !c.Ended(),
+		hasLateWork: c.HasLateWork(),
+		hasParent:   c.Parent.Case != "",
 	}
 	if !added.hasParent && len(c.Children) == 0 {
 		added.delivered = row.Seq // without relatives, the existing entries have no recipients
@@ -255,7 +255,7 @@ func (t *caseTree) fire(ctx context.Context, m *member, now time.Time) (changed 
 
 	m.seq = entries[len(entries)-1].Seq
 	m.isOpen = !result.After.Ended()
-	m.isLate = result.After.HasLateWork()
+	m.hasLateWork = result.After.HasLateWork()
 
 	// If no new entry is a message, mark the entries as checked, so that newMessages need not read the journal.
 	isMessage := func(e journal.Entry) bool { return scheduler.IsMessage(&e, m.hasParent) }
@@ -273,7 +273,7 @@ func (t *caseTree) fire(ctx context.Context, m *member, now time.Time) (changed 
 func (t *caseTree) fireAll(ctx context.Context) (changed bool, err error) {
 	for i := range t.members {
 		m := &t.members[i]
-		if !m.isOpen && !m.isLate {
+		if !m.isOpen && !m.hasLateWork {
 			continue
 		}
 		fired, err := t.fire(ctx, m, t.until)

@@ -136,7 +136,7 @@ func isExpiryRetracted(e *journal.Entry, change *sla.Change, following []journal
 		if change.Kind == sla.Recalculate && deadline.Run != change.Run {
 			continue
 		}
-		if change.Kind == sla.Recompute && isRecounted(e, deadline) {
+		if change.Kind == sla.Recompute && recalculatesRun(e, deadline) {
 			continue
 		}
 		isRetracted = later.Kind == journal.Retracted
@@ -144,9 +144,9 @@ func isExpiryRetracted(e *journal.Entry, change *sla.Change, following []journal
 	return isRetracted
 }
 
-// isRecounted reports whether a journal entry recalculates the due date of the finished timer run that d refers to. A
+// recalculatesRun reports whether a journal entry recalculates the due date of the finished timer run that d refers to. A
 // timer can run several times in one case, so both the timer's name and its run number must match.
-func isRecounted(e *journal.Entry, d *journal.DeadlineEvent) bool {
+func recalculatesRun(e *journal.Entry, d *journal.DeadlineEvent) bool {
 	return slices.ContainsFunc(e.TimerChanges, func(t sla.Change) bool {
 		return t.Kind == sla.Recalculate && t.Timer == d.Timer && t.Run == d.Run
 	})

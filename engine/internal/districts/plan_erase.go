@@ -16,13 +16,13 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// forgetInPlans erases an officer's personal data from plans (scheduled configuration changes), and reports whether it
+// eraseFromPlans erases an officer's personal data from plans (scheduled configuration changes), and reports whether it
 // found any. The logs parameter lists the officer's district and the districts that were merged into it. The by
 // parameter is the author of the erasure.
 //
 // It cleans the plans of all those districts. It also cleans another district's plan if that plan will absorb the
 // officer's district and keep the officer on the staff.
-func (svc *Service) forgetInPlans(
+func (svc *Service) eraseFromPlans(
 	ctx context.Context, district string, logs []string, officer, by string,
 ) (found bool, err error) {
 	svc.names.Delete(district) // drop the cached names, because another engine may have changed them
@@ -50,7 +50,7 @@ func (svc *Service) forgetInPlans(
 		if !concernsOfficer {
 			continue
 		}
-		changed := plan.forget(officer, names.Officers)
+		changed := plan.eraseOfficer(officer, names.Officers)
 		if !changed {
 			continue
 		}
@@ -98,10 +98,10 @@ func (p *Plan) takesOver(district, officer string, person organisation.Person) b
 	return i18n.Fold(file.People()[officer].Name) == i18n.Fold(person.Name)
 }
 
-// forget erases an officer's personal data from a plan (a scheduled configuration change), in memory, and reports
+// eraseOfficer erases an officer's personal data from a plan (a scheduled configuration change), in memory, and reports
 // whether the plan had any. The officer keeps the roles that the plan assigns. The stored parameter holds the current
 // names of the district's officers, by ID.
-func (p *Plan) forget(officer string, stored map[string]organisation.Person) (found bool) {
+func (p *Plan) eraseOfficer(officer string, stored map[string]organisation.Person) (found bool) {
 	// The plan has two configuration files: File is the scheduled one, and Base is the district's file at the time of
 	// scheduling. Erase the officer from both. Also collect the names in them, because the descriptions in Changes may
 	// use those names or the stored ones.
