@@ -109,7 +109,7 @@ func TestLunarRulesReproduceCalendarData(t *testing.T) {
 }
 
 // Every closure and swap that is decided names its basis.
-func TestDecidedDatesHaveABasis(t *testing.T) {
+func TestAnnouncedHolidaysAndSwappedWorkdaysCiteLegalBasis(t *testing.T) {
 	for _, name := range []string{"vietnam", "vietnam-2026-swap"} {
 		d := load(t, name).Data()
 		if len(d.Source) == 0 {

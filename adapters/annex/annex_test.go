@@ -204,7 +204,7 @@ func TestImportReadsWordTablesWithMergedCellsAndPageBreaks(t *testing.T) {
 	}
 }
 
-func TestSaveNeverOverwrites(t *testing.T) {
+func TestSaveRefusesToOverwriteProcedureFileWithDifferentContent(t *testing.T) {
 	folder := t.TempDir()
 	worksheet := filepath.Join(folder, "w.csv")
 	files := func() string {

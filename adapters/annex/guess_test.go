@@ -69,7 +69,7 @@ func TestRowsAreClassifiedAsStepsOrAlternatives(t *testing.T) {
 	})
 }
 
-func TestTitlesAreDetectedInRowsBeforeFirstStep(t *testing.T) {
+func TestProcedureTitlesAreDetectedInRowsBeforeFirstStep(t *testing.T) {
 	const steps = ": one_stop(0,5 ngày) *signer(2,5 ngày)"
 	checkAnnexes(t, map[string][]string{
 		"cases above their tables": {
@@ -94,7 +94,7 @@ func TestTitlesAreDetectedInRowsBeforeFirstStep(t *testing.T) {
 	})
 }
 
-func TestAmbiguousRowsAreClassifiedSoThatTimesAddUp(t *testing.T) {
+func TestAmbiguousRowsAreClassifiedSoThatStepTimesAddUpToTotal(t *testing.T) {
 	checkAnnexes(t, map[string][]string{
 		"a phase is the sum of its steps": {title + head + one + "Tại xã;;;2,5 ngày\n" + two + total, plainly},
 		"subtotals":                       {title + head + one + "Cộng;;;0,5 ngày\n" + two + "Cộng;;;2,5 ngày\n" + total, plainly},
@@ -121,7 +121,7 @@ func TestAmbiguousRowsAreClassifiedSoThatTimesAddUp(t *testing.T) {
 	})
 }
 
-func TestWaitsAreDetectedBetweenSteps(t *testing.T) {
+func TestRowsBetweenStepsAreImportedAsWaitsForDateOrApplicant(t *testing.T) {
 	const (
 		before  = title + head + "B1;Ký thông báo;Chủ tịch;1 ngày\n"
 		atDesk  = "Giai đoạn 2;;;2 ngày\nB1;Nhận;Một cửa;1 ngày\nB2;Ký;Chủ tịch;1 ngày\n" + total

@@ -200,7 +200,7 @@ func TestImportAllocationsGrowLinearlyWithFileSize(t *testing.T) {
 
 // The rules that compare rows with each other allocate nothing, so allocations do not reveal their cost. This test
 // checks instead that the number of rows is limited.
-func TestRowsOfATableAreBounded(t *testing.T) {
+func TestOverlongTableIsLeftOutUnlessExcessRowsAreTrailingNotes(t *testing.T) {
 	start := markedHeading + marked(KindTitle, "1. Cấp phép")
 	step := marked(KindStep, "1,Ký,Chủ tịch,1 ngày")
 	notes := strings.Repeat(marked(KindNote, "Mẫu đơn"), 1000)
@@ -221,7 +221,7 @@ func TestRowsOfATableAreBounded(t *testing.T) {
 	}
 }
 
-func TestParentsOfACaseAreBounded(t *testing.T) {
+func TestDeeplyNestedTitlesGiveTableAtMostSevenParentTitles(t *testing.T) {
 	text := markedHeading
 	for depth := range 100 {
 		text += marked(KindTitle, "Bước 1"+strings.Repeat(".1", depth)+" Cấp phép")
@@ -233,7 +233,7 @@ func TestParentsOfACaseAreBounded(t *testing.T) {
 	}
 }
 
-func TestQuestionsOfARowAreBounded(t *testing.T) {
+func TestWorksheetCellWithManyQuestionsIsCappedInSize(t *testing.T) {
 	question := Question{Text: "Which is right?", Rows: []int{0}}
 	sheet := &Worksheet{Rows: []Row{{}}}
 	sheet.showQuestions(slices.Repeat([]Question{question}, maxTables))

@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestMeetingEveryStepLimitMeetsTotalLimit(t *testing.T) {
+func TestImportedProcedureMeetsTotalTimeLimitIfEveryStepIsOnTime(t *testing.T) {
 	reports := map[string]*annex.Report{}
 	for _, known := range []knownAnnex{communeAnnex, provinceAnnex} {
 		for _, inHours := range []bool{false, true} {
@@ -34,7 +34,7 @@ func TestMeetingEveryStepLimitMeetsTotalLimit(t *testing.T) {
 	equal(t, "tables checked", checkRowsKeepTotals(t, reports), 10)
 }
 
-func TestSampleMeetingEveryStepLimitMeetsTotalLimit(t *testing.T) {
+func TestSampleProceduresMeetTotalTimeLimitIfEveryStepIsOnTime(t *testing.T) {
 	folder := testenv.Shared(t, "definitions/tables")
 	files, _ := filepath.Glob(folder + "/*.csv") // the pattern is valid
 	if len(files) == 0 {

@@ -15,7 +15,7 @@ import (
 // Each test in this file does what an officer would: it imports an annex, answers the questions, and checks the
 // resulting procedures.
 
-func TestOneTableHoldsSeveralProceduresAndTheirCases(t *testing.T) {
+func TestImportSplitsOneTableIntoSeveralProceduresAndTheirVariants(t *testing.T) {
 	report := read(t, `THỦ TỤC CẤP XÃ VỀ CHỢ
 STT;Mục;Công việc;;Người làm;Thời hạn
 1;1;Thuê sạp chợ (Mã TTHC: 1.900071);;;
@@ -46,7 +46,7 @@ STT;Mục;Công việc;;Người làm;Thời hạn
 	})
 }
 
-func TestAWrongTotalWithholdsOnlyItsProcedure(t *testing.T) {
+func TestWrongTotalTimeBlocksImportOfOnlyAffectedProcedure(t *testing.T) {
 	report := read(t, `1. Mượn loa phát thanh
 Bước;Công việc;Người làm;Thời gian
 B1;Ghi sổ mượn;Bộ phận Một cửa;1,5
@@ -99,7 +99,7 @@ Bước 2;Ký quyết định đặt tên;Chủ tịch UBND xã;1
 	}
 }
 
-func TestUncountedStepOfAnotherOfficePausesOverallTimeLimit(t *testing.T) {
+func TestStepMarkedAsNotCountedPausesOverallTimeLimit(t *testing.T) {
 	p := only(t, read(t, `1. Cho thuê ki-ốt (cấp xã)
 Bước;Công việc;Người làm;Thời gian
 B1;Nhận đơn thuê;Bộ phận Một cửa;1 ngày
@@ -113,7 +113,7 @@ Tổng;;;3 ngày làm việc
 	}
 }
 
-func TestSecondTimeColumnIsImportedAsTimeLimitClass(t *testing.T) {
+func TestSecondTimeColumnIsImportedAsAlternativeTimeLimitsForSpecialAreas(t *testing.T) {
 	report := read(t, `STT;Bước;Công việc;Người làm;Thời hạn (ngày làm việc);Thời hạn ở xã biên giới (ngày làm việc)
 1;Đăng ký bãi chăn thả;;;5;9
 ;Bước 1;Nhận sơ đồ bãi;Bộ phận Một cửa;1;1
@@ -137,7 +137,7 @@ func TestSecondTimeColumnIsImportedAsTimeLimitClass(t *testing.T) {
 	equal(t, "longer limits under a total of 0", strings.Count(string(second.Text), "within_in:"), 0)
 }
 
-func TestCommuneStepOfProvincialProcedureIsRoutedToCommuneOfCase(t *testing.T) {
+func TestCommuneStepOfProvincialProcedureIsRoutedToCommuneNamedInCaseField(t *testing.T) {
 	report := read(t, `THỦ TỤC CẤP TỈNH
 1. Công nhận trại giống
 Bước;Công việc;Người làm;Thời gian
@@ -160,7 +160,7 @@ Tổng;;;7 ngày làm việc
 	compile(t, p)
 }
 
-func TestWrongWorksheetCorrectionRaisesQuestion(t *testing.T) {
+func TestWorksheetEditThatDropsStepOrMovesDecisionRaisesQuestion(t *testing.T) {
 	const table = `1. Xác nhận lò gạch đã dỡ
 Bước;Công việc;Người làm;Thời gian
 B1;Nhận tờ khai;Bộ phận Một cửa;1 ngày
@@ -301,7 +301,7 @@ Tổng;;;4 ngày
 	equal(t, "the second is declared", strings.Contains(string(p.Text), beginning+"tiền cọc\""), true)
 }
 
-func TestTheReportNamesTheFlagsToRepeat(t *testing.T) {
+func TestImportReportListsCommandLineFlagsToRepeatOnReimport(t *testing.T) {
 	const table = `(Kèm theo Quyết định số 15/QĐ-UBND ngày 05/01/2027)
 1. Treo băng rôn
 Bước;Công việc;Người làm;Thời gian

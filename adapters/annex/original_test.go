@@ -84,7 +84,7 @@ func answerOriginal(report *annex.Report) {
 
 // The tests of the engine, the editor and the whole program import questions.csv in place of a real annex. The file
 // raises every kind of question except [annex.QuestionAmends], which needs a catalogue.
-func TestInventedAnnexAsksEachKindOfQuestion(t *testing.T) {
+func TestFixtureAnnexRaisesEveryQuestionKindThatNeedsNoCatalogue(t *testing.T) {
 	content, err := os.ReadFile("testdata/questions.csv")
 	must(t, err)
 	report := read(t, content)
@@ -167,7 +167,7 @@ func factsOf(report *annex.Report, p annex.Procedure) originalCase {
 }
 
 // Each case is damaged in an annex of its own, because importing all 26 for every step would take minutes.
-func TestSampleLostOrRepeatedStepWithholdsItsProcedure(t *testing.T) {
+func TestSampleProcedureWithMissingOrDuplicatedStepRowIsNotImported(t *testing.T) {
 	report, _ := readOriginal(t)
 	const beginning = "THỦ TỤC CẤP XÃ\nSTT\tTT\tCông việc\tBộ phận xử lý\tThời gian\n"
 

@@ -165,7 +165,7 @@ const (
 		goatsSign + goatsTotal
 )
 
-func TestAmendedAnnexReusesAnswersAboutActorAndWait(t *testing.T) {
+func TestImportOfAmendedAnnexReusesEarlierAnswersAboutStepOwnerAndWaitingRow(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, "Lãnh đạo Phòng Kinh tế", "Đầu mối chăn nuôi")
 	annex = r.changed(annex, goatsSign, "Hộ nuôi lùa dê về chuồng;;;\n"+goatsSign)
@@ -314,7 +314,7 @@ func TestReimportReusesCorrectedAndAddedRows(t *testing.T) {
 	}
 }
 
-func TestReimportReusesCorrectedAccents(t *testing.T) {
+func TestReimportKeepsManualCorrectionsOfVietnameseDiacritics(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, "Kiểm đếm", "Kiểm đém", "thả núi", "thả nui")
 	annex = r.changed(annex, goatsHeading, "1.1. Cap lần đầu\n"+goatsHeading)
@@ -326,7 +326,7 @@ func TestReimportReusesCorrectedAccents(t *testing.T) {
 	r.wantNoChange(annex)
 }
 
-func TestImpliedWaitIsRemovedWithItsPhase(t *testing.T) {
+func TestReimportWithoutSecondPhaseRemovesWaitForApplicantBeforeIt(t *testing.T) {
 	const (
 		firstPhase  = "I;Cấp thẻ tạm;;6 ngày\n"
 		secondPhase = "II;Đổi thẻ chính thức;;2 ngày\n" +
@@ -378,7 +378,7 @@ func TestCorrectedHeadingsAndColumnsAreReusedForOtherTables(t *testing.T) {
 	}
 }
 
-func TestReimportReusesAddedTitle(t *testing.T) {
+func TestReimportKeepsProcedureTitleAddedManuallyToWorksheet(t *testing.T) {
 	r := newRegistry(t)
 	annex := goats[strings.Index(goats, goatsHeading):]
 	first := r.read(annex)
@@ -388,7 +388,7 @@ func TestReimportReusesAddedTitle(t *testing.T) {
 	r.wantNoChange(annex)
 }
 
-func TestActorAnswerIsReusedForOtherTablesOnlyIfItNamesBody(t *testing.T) {
+func TestRoleChosenForActorTextIsReusedInOtherTablesOnlyIfTextNamesDepartment(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, "Lãnh đạo Phòng Kinh tế", "Đầu mối")
 	first := r.read(annex)
@@ -406,7 +406,7 @@ func TestActorAnswerIsReusedForOtherTablesOnlyIfItNamesBody(t *testing.T) {
 	}
 }
 
-func TestAnswersThatDisagreeAreNotReused(t *testing.T) {
+func TestConflictingEarlierRoleAnswersAreIgnoredInFavourOfDefaultRole(t *testing.T) {
 	r := newRegistry(t)
 	for i, owner := range []string{"officer@nong_nghiep", "officer@thu_y"} {
 		report := r.read(r.changed(goats, goatsTitle, fmt.Sprintf("1. Thủ tục %s (Mã TTHC: 1.90008%d)\n", owner[8:], i)))
@@ -419,7 +419,7 @@ func TestAnswersThatDisagreeAreNotReused(t *testing.T) {
 	}
 }
 
-func TestManualEditsSurviveReimportUnlessAnnexChangesSameKey(t *testing.T) {
+func TestManualProcedureEditsSurviveReimportUnlessAnnexChangesSameField(t *testing.T) {
 	r := newRegistry(t)
 	before := r.publish(r.read(goats)).Procedures[0]
 	r.editByHand("steps:", "fee: 5000\nsteps:", "head@kinh_te", "head@thu_y", "3 ngày", "2,5 ngày", "Cấp thẻ cho", "Gắn biển")
@@ -483,7 +483,7 @@ func TestTableIsMatchedToPublishedProcedureByCodeAndTitle(t *testing.T) {
 	}
 }
 
-func TestTableReplacingLongFormProcedureReportsPaymentAsLost(t *testing.T) {
+func TestImportOverHandWrittenProcedureWarnsThatPaymentStepIsDropped(t *testing.T) {
 	r := newRegistry(t)
 	r.put("goats", []byte(`language: 1
 procedure: goats

@@ -105,7 +105,7 @@ func TestPhaseHeadingDoesNotChangeAdministrativeLevel(t *testing.T) {
 
 // In each table, "*" marks a step that the import chooses as the deciding step without asking, and "?" marks a step
 // that it proposes in a question.
-func TestTheLastSignerDecidesIfOnlyDeliveryFollows(t *testing.T) {
+func TestLastSigningStepIsMarkedAsDecisionWithoutQuestionIfOnlyDeliveryFollows(t *testing.T) {
 	const (
 		examined = "Nhận;Một cửa;1 > Xét;Chuyên viên;1 > "
 		signs    = "Ký;Chủ tịch UBND xã;1 > "

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestHandOverBeforeDecidingStepRaisesQuestion(t *testing.T) {
+func TestResultDeliveryBeforeDecisionStepRaisesQuestion(t *testing.T) {
 	const handOver = "B5;Trả kết quả;Bộ phận Một cửa;0 ngày\n"
 	const posting = ";Niêm yết công khai 15 ngày;;\n"
 	for name, c := range map[string]struct{ ending, questions string }{
@@ -31,7 +31,7 @@ func TestHandOverBeforeDecidingStepRaisesQuestion(t *testing.T) {
 	}
 }
 
-func TestEarlierAnswerDoesNotApproveHandOverBeforeDecidingStep(t *testing.T) {
+func TestResultDeliveryBeforeDecisionStepRaisesQuestionEvenIfRowIsMarkedChecked(t *testing.T) {
 	r := newRegistry(t)
 	report := r.read(r.changed(goats, goatsSign, "B5;Trả kết quả;Bộ phận Một cửa;0 ngày\n"+goatsSign))
 	r.row(report, "Ký thẻ").Decides = false
@@ -39,7 +39,7 @@ func TestEarlierAnswerDoesNotApproveHandOverBeforeDecidingStep(t *testing.T) {
 	r.wantQuestions(reimported(t, report), "decides")
 }
 
-func TestRowMarkedAsTitleTakesNewTotalOnReimport(t *testing.T) {
+func TestReimportReadsChangedTotalTimeFromRowManuallyMarkedAsTitle(t *testing.T) {
 	r := newRegistry(t)
 	annex := goatsHeading + ";Cấp thẻ cho đàn dê;;4 ngày làm việc\n" + goatsCount + goatsSign
 	first := r.read(annex)
@@ -52,7 +52,7 @@ func TestRowMarkedAsTitleTakesNewTotalOnReimport(t *testing.T) {
 	}
 }
 
-func TestTheActorOfAnAddedStepKeepsItsRole(t *testing.T) {
+func TestReimportKeepsRoleChosenForManuallyAddedStep(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, "6 ngày", "7 ngày")
 	first := r.read(annex)
@@ -79,7 +79,7 @@ func TestProcedureIsNamedAfterItsTitleNotItsSerialNumber(t *testing.T) {
 	}
 }
 
-func TestALineWithAColonMayBeTheTitle(t *testing.T) {
+func TestLabelledLineThatMayHoldProcedureTitleRaisesQuestion(t *testing.T) {
 	for lines, questions := range map[string]string{
 		"Quy trình số 11\nVề việc: Cấp thẻ\n":       "row",
 		"Quy trình nội bộ\nTên thủ tục: Cấp thẻ\n":  "row",
@@ -105,7 +105,7 @@ func TestSameTitleWithDifferentHeaderLinesRaisesQuestion(t *testing.T) {
 	r.wantNoChange(other)
 }
 
-func TestUnsignedDocumentIssuedByDeskRaisesQuestion(t *testing.T) {
+func TestReceptionStepThatIssuesCertificateRaisesQuestion(t *testing.T) {
 	r := newRegistry(t)
 	report := r.read(goats)
 	r.row(report, "Nhận hồ sơ").Issues = "Giấy chứng nhận"
@@ -116,7 +116,7 @@ func TestUnsignedDocumentIssuedByDeskRaisesQuestion(t *testing.T) {
 	r.wantNoChange(goats)
 }
 
-func TestRemovedWaitIsReportedAsLost(t *testing.T) {
+func TestImportReportWarnsWhenWaitingStepIsDropped(t *testing.T) {
 	r := newRegistry(t)
 	r.publish(r.read(r.changed(goats, goatsSign, ";Niêm yết công khai 15 ngày;;\n"+goatsSign)))
 
@@ -126,7 +126,7 @@ func TestRemovedWaitIsReportedAsLost(t *testing.T) {
 	}
 }
 
-func TestUnchangedProceduresAreCounted(t *testing.T) {
+func TestImportReportCountsUnchangedProceduresSeparatelyFromWrittenOnes(t *testing.T) {
 	r := newRegistry(t)
 	r.publish(r.read(goats))
 
@@ -136,7 +136,7 @@ func TestUnchangedProceduresAreCounted(t *testing.T) {
 	}
 }
 
-func TestAnOfficeTakesItsTitleFromAnotherTable(t *testing.T) {
+func TestOfficeNamedOnlyInAnotherTableGetsItsTitleFromThatTable(t *testing.T) {
 	const branch = "Chi nhánh Văn phòng đăng ký đất đai"
 	r := newRegistry(t)
 	annex := goats + r.changed(plain, "Bộ phận Một cửa", branch)

@@ -60,7 +60,7 @@ func TestPublishedProcedureListIsNotParsedAsSteps(t *testing.T) {
 	wantParts(t, []byte(report.Text(i18n.EN)), "Columns that were not read: «Địa điểm thực hiện», «Căn cứ pháp lý».")
 }
 
-func TestListHeadingsAreMatchedByTheirBeginning(t *testing.T) {
+func TestProcedureListColumnsAreRecognisedByHeadingPrefix(t *testing.T) {
 	for _, heading := range []string{
 		"TT;Mã hồ sơ TTHC;Tên TTHC;Thời hạn giải quyết;Cơ quan thực hiện;Phí, lệ phí\n",
 		"Số TT;MÃ SỐ THỦ TỤC;TÊN THỦ TỤC HÀNH CHÍNH;THỜI GIAN GIẢI QUYẾT;Đơn vị thực hiện;Lệ phí (đồng)\n",
@@ -72,7 +72,7 @@ func TestListHeadingsAreMatchedByTheirBeginning(t *testing.T) {
 	}
 }
 
-func TestListTakesTheCodeFromTheTitle(t *testing.T) {
+func TestProcedureListWithoutCodeColumnTakesNationalCodeFromTitleCell(t *testing.T) {
 	report := readList(t, `Tên TTHC;Thời hạn giải quyết;Phí, lệ phí
 Đào giếng (1.900004.000.00.00.H99);10 ngày làm việc;Không
 Lấp giếng / 1.900005;5 ngày làm việc;Không
@@ -87,7 +87,7 @@ Xây kè
 	wantParts(t, allTexts(report), "code: [1.900004]", "code: [1.900005]", "code: [1.900006]")
 }
 
-func TestDivisionOptionOnlySuppliesAMissingDivision(t *testing.T) {
+func TestDivisionOptionAppliesOnlyToRowsThatNameNoDivision(t *testing.T) {
 	list := printedHeading + digRow +
 		strings.Replace(fillRow, "Phòng Kinh tế", "UBND cấp xã", 1) + strings.Replace(dredgeRow, "Phòng Kinh tế", "", 1)
 	wantRows(t, readList(t, list, Options{}), "Đào giếng", "3: the row does not say which division", "4: the row does not say which division")
@@ -102,7 +102,7 @@ func TestDivisionOptionOnlySuppliesAMissingDivision(t *testing.T) {
 	wantParts(t, []byte(readList(t, list, again).Text(i18n.EN)), "Written: 0. Unchanged: 3.")
 }
 
-func TestListImportsOnlyTheRowsOfOneLevel(t *testing.T) {
+func TestProcedureListImportSkipsSectionsOfOtherAdministrativeLevels(t *testing.T) {
 	for name, list := range map[string]string{
 		"inside the table": printedHeading + "A;THỦ TỤC HÀNH CHÍNH CẤP TỈNH\n" + digRow + "B;Cấp xã (01 thủ tục)\n" + fillRow,
 		"above the tables": "A. DANH MỤC CẤP TỈNH\n" + printedHeading + digRow + "B. DANH MỤC CẤP XÃ\n" + printedHeading + fillRow,
@@ -118,7 +118,7 @@ func TestListImportsOnlyTheRowsOfOneLevel(t *testing.T) {
 	wantRows(t, readList(t, "CẤP HUYỆN\n"+printedHeading+digRow, Options{}), "", "3: the row is of the former district level")
 }
 
-func TestListTakesTheLevelFromAColumn(t *testing.T) {
+func TestProcedureListImportFiltersRowsByAdministrativeLevelColumn(t *testing.T) {
 	withLevel := func(row, level string) string { return strings.Replace(row, "\n", ";"+level+"\n", 1) }
 	list := withLevel(printedHeading, "Cấp thực hiện") +
 		withLevel(digRow, "Cấp tỉnh") + withLevel(fillRow, "Xã") + withLevel(dredgeRow, "Cấp tỉnh, cấp xã")
@@ -133,7 +133,7 @@ func TestDittoRepeatsTheCellAbove(t *testing.T) {
 	wantParts(t, report.Procedures[1].Text, "fee: 20.000 đồng", "officer@kinh_te")
 }
 
-func TestAmendedLongFormCitesTheListsDecision(t *testing.T) {
+func TestHandWrittenProcedureAmendedFromListCitesLegalDecisionGivenToImport(t *testing.T) {
 	file, err := os.ReadFile(testenv.Root(t) + "/procedures/catalogue/house-construction-permit.yaml")
 	must(t, err)
 	file = source.WriteCells(file, map[string]string{"legal.decision": "20/QĐ-UBND", "legal.from": "2026-01-05"})
@@ -202,14 +202,14 @@ func TestRepealedProcedureIsNeverImported(t *testing.T) {
 	}
 }
 
-func TestProceduresInForceAreImportedBesideRepeals(t *testing.T) {
+func TestProcedureListImportSkipsRepealedRowsAndKeepsOthers(t *testing.T) {
 	list := "Điều 2. Bãi bỏ Quyết định số 3 về thủ tục cấp tỉnh.\n" + printedHeading +
 		strings.Replace(digRow, "Đào giếng", "Hủy bỏ giấy phép đào giếng", 1) +
 		"B;TTHC BỊ BÃI BỎ\n" + fillRow + "C;TTHC ĐƯỢC SỬA ĐỔI, BỔ SUNG\n" + dredgeRow
 	wantRows(t, readList(t, list, Options{}), "Hủy bỏ giấy phép đào giếng, Nạo vét giếng", "5: according to row 4")
 }
 
-func TestListWithTwoColumnsOfOneKindIsReported(t *testing.T) {
+func TestProcedureListWithTwoTitleColumnsIsRejectedWithExplanation(t *testing.T) {
 	const list = "Mã TTHC;Tên TTHC được thay thế;Tên TTHC thay thế;Thời hạn;Phí\n1.900004;Đào ao;Đào giếng;3 ngày;Không\n"
 	wantRows(t, readList(t, list, Options{Division: "Phòng Kinh tế"}), "",
 		"2: the columns «Tên TTHC được thay thế» and «Tên TTHC thay thế» are of the same kind")

@@ -73,7 +73,7 @@ func FuzzCatalogueSheet(f *testing.F) {
 	f.Fuzz(func(t *testing.T, rows string) { checkSheet(t, []byte(listHeading+rows)) })
 }
 
-func TestSampleCatalogueGives82Procedures(t *testing.T) {
+func TestSampleCatalogueSheetImports82ProceduresAndLeavesOut218Rows(t *testing.T) {
 	content, err := os.ReadFile(testenv.Shared(t, "definitions/province/catalogue.csv"))
 	must(t, err)
 	if report := checkSheet(t, content); len(report.Procedures) != 82 || len(report.LeftOut) != 218 {
@@ -131,7 +131,7 @@ func TestAnnexAndCatalogueSheetImportsPreserveEachOthersData(t *testing.T) {
 	r.wantNoChange(goats)
 }
 
-func TestChangedSheetRowAmendsEveryPartOfSheetBuiltProcedure(t *testing.T) {
+func TestEachChangedCatalogueCellUpdatesProcedureImportedFromThatRow(t *testing.T) {
 	r := newRegistry(t)
 	first := r.publishRow(goatsRow)
 	r.put(first.Name, append([]byte("online: true\n"), first.Text...))
@@ -173,7 +173,7 @@ func TestSheetRowAmendsProcedureCompletelyOrNotAtAll(t *testing.T) {
 	}
 }
 
-func TestImportOfOlderSheetRowReportsWhatItReverts(t *testing.T) {
+func TestImportOfOutdatedCatalogueRowWarnsThatNewerLegalDecisionIsDropped(t *testing.T) {
 	r := newRegistry(t)
 	opts := Options{Lang: i18n.EN}
 	later := r.publishRow(r.changed(goatsRow, "7/QĐ", "8/QĐ")).Text
@@ -200,7 +200,7 @@ func TestSheetRowDeterminesRequiredDocuments(t *testing.T) {
 	}
 }
 
-func TestEachCaseOfASplitProcedureKeepsItsDocumentsAndFee(t *testing.T) {
+func TestProcedureSplitIntoVariantsKeepsDocumentsAndFeeInEachVariant(t *testing.T) {
 	r := newRegistry(t)
 	r.publishRow(goatsRow)
 	_, steps, _ := strings.Cut(goats, goatsTitle)
@@ -220,7 +220,7 @@ func TestEachCaseOfASplitProcedureKeepsItsDocumentsAndFee(t *testing.T) {
 	}
 }
 
-func TestAnnexStepsReplaceRulesOfDefaultSteps(t *testing.T) {
+func TestAnnexStepsReplaceDefaultStepsWithoutDuplicatingSeparationOfDutiesRule(t *testing.T) {
 	r := newRegistry(t)
 	r.publishRow(goatsRow)
 	twoSignatures := r.changed(goats, "Soát xét thẻ;Lãnh đạo Phòng Kinh tế", "Ký duyệt;Chủ tịch UBND xã")
@@ -252,7 +252,7 @@ func TestCatalogueSheetAddsDetailsToShippedProcedures(t *testing.T) {
 	}
 }
 
-func TestTitleWithAnotherTitleAsPrefixRaisesQuestion(t *testing.T) {
+func TestTitleThatExtendsPublishedProcedureTitleRaisesQuestionWhetherItAmendsIt(t *testing.T) {
 	r := newRegistry(t)
 	r.publish(r.read(r.changed(goats, goatsTitle, "1. Cấp thẻ\n")))
 	r.wantQuestions(r.read(goats), QuestionAmends)
@@ -270,7 +270,7 @@ func TestImportAddsApplicantNameAndSeparationOfDuties(t *testing.T) {
 	wantParts(t, allTexts(r.read(goats)), append(parts, "version: 2")...)
 }
 
-func TestTheSectorComesFromTheHeadingAbove(t *testing.T) {
+func TestProcedureSectorIsReadFromHeadingAboveItsTable(t *testing.T) {
 	for _, top := range []string{
 		"II. LĨNH VỰC CHĂN NUÔI (02 TTHC)\n" + goatsTitle,
 		"QUY TRÌNH NỘI BỘ LĨNH VỰC CHĂN NUÔI THUỘC THẨM QUYỀN CỦA XÃ\n" + goatsTitle,

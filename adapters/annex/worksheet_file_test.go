@@ -108,7 +108,7 @@ func TestWorksheetCSVIsEnglishAndHasNoFormula(t *testing.T) {
 }
 
 // Officers keep their workbooks, so later releases must still accept these words.
-func TestWorkbookIsInVietnamese(t *testing.T) {
+func TestVietnameseWorkbookHasVietnameseHeadingsAndKeywords(t *testing.T) {
 	book, sheet := openWorkbook(t, i18n.VI)
 	rows, err := book.GetRows(sheet)
 	must(t, err)
@@ -169,7 +169,7 @@ func TestWorkbookHasFrozenHeadingHighlightsAndDropDownLists(t *testing.T) {
 	}
 }
 
-func TestWorkbookIsReadAfterEditing(t *testing.T) {
+func TestWorksheetIsReadBackAfterEditingCellsRowsAndSheetsInExcel(t *testing.T) {
 	book, sheet := openWorkbook(t, i18n.VI)
 	must(t, book.SetCellStr(sheet, "C8", "Ghi chú "))
 	must(t, book.SetCellStr(sheet, "E8", ""))
@@ -190,7 +190,7 @@ func TestWorkbookIsReadAfterEditing(t *testing.T) {
 	checkReadsAs(t, saved(t, book), want)
 }
 
-func TestWorkbookIsReadAfterSavingAsText(t *testing.T) {
+func TestWorksheetIsReadBackAfterExportToCSVOrUnicodeText(t *testing.T) {
 	book, sheet := openWorkbook(t, i18n.VI)
 	rows, err := book.GetRows(sheet)
 	must(t, err)

@@ -85,7 +85,7 @@ func TestAmbiguousTablesRaiseQuestions(t *testing.T) {
 	})
 }
 
-func TestReimportKeepsMarkedRowsAndReclassifiesTheRest(t *testing.T) {
+func TestReimportKeepsManuallySetRowKindsAndInfersTheRest(t *testing.T) {
 	t.Run("a heading that the guess has missed", func(t *testing.T) {
 		report := imported(t, title+"TT;Việc;Ai;Bao lâu\n"+one+two+total)
 		rowAt(t, report, 2).Kind = KindHeading
@@ -137,7 +137,7 @@ func TestRowKeyIgnoresStepNumberButNotDuration(t *testing.T) {
 	}
 }
 
-func TestAStepIssuesItsIntermediateResult(t *testing.T) {
+func TestDocumentNamedInWorksheetRowIsIssuedByGeneratedStep(t *testing.T) {
 	report := imported(t, annexOf("Ký thu hồi;Chủ tịch;1", "Ký cấp lại;Chủ tịch;2")+total)
 	rowAt(t, report, 3).Issues = "Quyết định thu hồi"
 
@@ -149,7 +149,7 @@ func TestAStepIssuesItsIntermediateResult(t *testing.T) {
 	}
 }
 
-func TestStepIssuesDocumentOfItsAlternative(t *testing.T) {
+func TestDocumentNamedInAlternativeRowIsIssuedByPrecedingStep(t *testing.T) {
 	report := imported(t, annexOf("Ký thu hồi;Chủ tịch;1", "Ký hủy;Chủ tịch;1", "Ký cấp lại;Chủ tịch;2")+total)
 	rowAt(t, report, 4).Kind = KindAlternative
 	rowAt(t, report, 4).Issues = "Quyết định hủy"
@@ -159,7 +159,7 @@ func TestStepIssuesDocumentOfItsAlternative(t *testing.T) {
 	}
 }
 
-func TestClassTimeLimitIsKeptForEveryKindOfRow(t *testing.T) {
+func TestRemoteAreaTimeLimitIsImportedForPostingStepAndDeliveryRows(t *testing.T) {
 	const above = title + "TT;Việc;Ai;Thời gian;Thời gian ở đảo\n" +
 		"B1;Tiếp nhận;Bộ phận Một cửa;1;1\nB2;Xét;Chuyên viên;1;2\n"
 	for name, c := range map[string]struct{ rows, want string }{

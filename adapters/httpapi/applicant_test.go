@@ -262,7 +262,7 @@ func TestFormRefusalListsEveryInvalidField(t *testing.T) {
 	hoa.post(t, "/uploads", "<html><script>", "File-Name: scan.pdf", "Content-Type: application/pdf").expect(http.StatusUnprocessableEntity)
 }
 
-func TestApplicantRoutesTreatLoginAndReceiptCodeAlike(t *testing.T) {
+func TestApplicantRoutesGiveSameAccessByLoginAsByReceiptCode(t *testing.T) {
 	for _, by := range []string{"login", "receipt"} {
 		t.Run(by, func(t *testing.T) {
 			w := newPortalFixture(t)

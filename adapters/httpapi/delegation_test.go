@@ -30,7 +30,7 @@ func TestWardAdministratorCannotAppointAuditorOfAnotherWard(t *testing.T) {
 	w.send(t, "xa-b/chi", http.MethodGet, "/api/v1/cases?district=xa-a", "").expect(http.StatusOK)
 }
 
-func TestARefusalNamesTheKeyThatAWardCannotChange(t *testing.T) {
+func TestForbiddenDistrictFileUpdateNamesKeyThatWardMayNotChange(t *testing.T) {
 	w := newFixture(t)
 	for key, value := range map[string]string{"province": "tinh", "classes": "[remote]"} {
 		file := ward("xa-b", "Trần Văn An") + "\n" + key + ": " + value + "\n"

@@ -3,7 +3,7 @@ package httpapi
 import "testing"
 
 // The feed leaves out the entries of a damaged journal, here those at positions 3 and 4.
-func TestAGapInTheFeedRepeatsNoEvent(t *testing.T) {
+func TestEventFeedRepeatsNoEventWhenJournalPositionsAreMissing(t *testing.T) {
 	shared := &tail{grown: make(chan struct{})}
 	shared.extend([]event{{position: 1}, {position: 2}, {position: 5}, {position: 6}})
 

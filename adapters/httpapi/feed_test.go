@@ -125,7 +125,7 @@ func TestOpenFeedsAreLimitedByQuota(t *testing.T) {
 	})
 }
 
-func TestRevokedTokenReceivesNoEventsAndLeavesNoOtherToken(t *testing.T) {
+func TestRevokedTokenGetsNoFeedEventsAndTokensCannotCreateTokens(t *testing.T) {
 	stop := make(chan struct{})
 	w := newFixture(t, stop)
 	server := httptest.NewServer(w)
@@ -182,7 +182,7 @@ func BenchmarkFeeds(b *testing.B) {
 
 // A new epoch begins when a database is restored. Tokens then do not work until an administrator approves the restored
 // data. A subscriber can resume from a position that survived the restore, and gets 410 Gone for any other.
-func TestFeedResumesOnlyFromSurvivingPositionAfterNewEpoch(t *testing.T) {
+func TestEventFeedAfterRestoreResumesOnlyFromPositionThatStillExists(t *testing.T) {
 	stop := make(chan struct{})
 	w := newFixture(t, stop)
 	server := httptest.NewServer(w)

@@ -92,7 +92,7 @@ func TestMalformedInputIsReportedWithItsLocation(t *testing.T) {
 
 // A ward that lists another under "continues" takes over all its cases, so the change needs the other ward's
 // administrator.
-func TestTakingOverWardRequiresItsAdministrator(t *testing.T) {
+func TestTakingOverAnotherWardsCasesIsForbiddenWithoutBeingItsAdministrator(t *testing.T) {
 	w := newFixture(t)
 	for _, path := range []string{"/api/v1/districts/xa-b", "/api/v1/districts/xa-b?on=2027-01-01"} {
 		file := ward("xa-b", "An")

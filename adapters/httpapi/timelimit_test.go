@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/web"
 )
 
-func TestAQueryIsStoppedAfterFiftySeconds(t *testing.T) {
+func TestNonStreamingGETRequestTimesOutWith503AfterFiftySeconds(t *testing.T) {
 	s := &server{Config: Config{Log: slog.New(slog.DiscardHandler)}}
 	slow := s.authenticate(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/stream" {

@@ -333,7 +333,7 @@ func TestReloadingOldWorkbookKeepsLaterStaffChanges(t *testing.T) {
 	f.expectRefusal([]string{"Code,Title\n90,Xã Mới\n"}, "a, row 2: «Xã Mới» exists already")
 }
 
-func TestReloadingOldWorkbookKeepsReplacedValues(t *testing.T) {
+func TestReloadingOldWorkbookDoesNotRevertDistrictDetailsChangedSince(t *testing.T) {
 	const headings = "Code,Title,Classes,Desk address,Desk telephone,land_office\n"
 	const old = headings + "4,Xã Tân An,remote,1 phố Cũ,0900 000 100,4: Ủy ban\n"
 	f := newFixture(t)
@@ -345,7 +345,7 @@ func TestReloadingOldWorkbookKeepsReplacedValues(t *testing.T) {
 	}
 }
 
-func TestReloadingOldWorkbookKeepsLaterMerger(t *testing.T) {
+func TestReloadingOldWorkbookDoesNotUndoLaterMergerOfWards(t *testing.T) {
 	f := newFixture(t)
 	f.mustLoad(districtSheet, staffSheet)
 	f.loadFile("language: 1\ndistrict: gop\nprovince: tinh\ncontinues: [" + firstWard + ", " + secondWard + "]\n")

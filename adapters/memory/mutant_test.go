@@ -207,10 +207,10 @@ func caught(t *testing.T, checks []storetest.Check, open func() *mutant) (names 
 	return names
 }
 
-// TestSuiteCatchesMutants shows that the suite can fail: every mutant fails a check, and the
+// TestStoreConformanceSuiteFailsForEveryDeliberatelyBrokenStore shows that the suite can fail: every mutant fails a check, and the
 // correct store, run the same way, fails none. Mutants that fail only in a race get several
 // attempts.
-func TestSuiteCatchesMutants(t *testing.T) {
+func TestStoreConformanceSuiteFailsForEveryDeliberatelyBrokenStore(t *testing.T) {
 	testenv.NeedFull(t)
 	whole := func() *mutant { return &mutant{commit: without(all)} }
 	if names := caught(t, storetest.Checks(), whole); len(names) > 0 {
@@ -230,9 +230,9 @@ func TestSuiteCatchesMutants(t *testing.T) {
 	}
 }
 
-// TestRaceChecksCatchRaces shows that the race checks alone catch the mutants that are correct with
+// TestConcurrencyChecksDetectInjectedRaceConditions shows that the race checks alone catch the mutants that are correct with
 // a single caller.
-func TestRaceChecksCatchRaces(t *testing.T) {
+func TestConcurrencyChecksDetectInjectedRaceConditions(t *testing.T) {
 	for _, name := range []string{"looks, then locks", "numbers the log outside the lock", "asks for replays before it locks"} {
 		t.Run(name, func(t *testing.T) {
 			const attempts = 20 // the wrong interleaving has to happen

@@ -29,7 +29,7 @@ func later(t *testing.T, s *Store, by time.Duration) map[string]Setting {
 }
 
 // Any holder of an old snapshot causes a warning after a minute and an alarm after five.
-func TestHealthNamesWhatHoldsOldSnapshots(t *testing.T) {
+func TestHealthCheckNamesHoldersOfOldTransactionSnapshots(t *testing.T) {
 	pgtest.Start(t) // skips where there is no PostgreSQL
 	c, err := pgtest.NewCluster("max_prepared_transactions = 2", "wal_level = logical")
 	if errors.Is(err, pgtest.ErrMissing) {
@@ -114,7 +114,7 @@ func TestHealthWarnsIfOtherSessionsAreInvisible(t *testing.T) {
 	}
 }
 
-func TestSettingsOfTablesAndRolesAreWarnedOf(t *testing.T) {
+func TestNonStandardTableAndRoleSettingsProduceWarnings(t *testing.T) {
 	own := address(fresh(t, false))
 	member := login(t, own, "in role motcua_app", "alter role $ set enable_nestloop = off")
 	if err := pgtest.Exec(own, "alter table motcua.cases reset (fillfactor); alter table motcua.district set (fillfactor = 100)"); err != nil {

@@ -24,7 +24,7 @@ func lockDistrict(t *testing.T, s *Store, district string) {
 }
 
 // A batch of several districts soon gives up on one that is locked, and has then written nothing.
-func TestAMixedBatchDoesNotWaitForALockedDistrict(t *testing.T) {
+func TestMultiDistrictBatchFailsFastWithoutWritingIfOneDistrictIsLocked(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1", "d2")
 	lockDistrict(t, s, "d2")

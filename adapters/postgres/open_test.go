@@ -328,7 +328,7 @@ func TestEachServerSettingRuleRefusesItsViolation(t *testing.T) {
 	}
 }
 
-func TestReadOnlyWritesNothing(t *testing.T) {
+func TestReadOnlyModeRejectsWritesWithErrReadOnly(t *testing.T) {
 	own := address(fresh(t, false))
 	s, err := Open(ctx, Config{URL: own, Mode: ReadOnly})
 	if err != nil {
@@ -346,7 +346,7 @@ func TestReadOnlyWritesNothing(t *testing.T) {
 	}
 }
 
-func TestAVirtualClockNeedsANewDatabase(t *testing.T) {
+func TestOpenWithVirtualClockRejectsExistingRealTimeDatabase(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")
 	if err := try(Config{URL: address(s), Virtual: true}); !errors.Is(err, store.ErrNotVirtual) {
@@ -415,7 +415,7 @@ func (c dyingConn) QueryContext(ctx context.Context, query string, args []driver
 		select pg_terminate_backend(pg_backend_pid())::text, pg_sleep(10)::text`, args)
 }
 
-func TestALostConnectionIsNotBlamedOnTheSettings(t *testing.T) {
+func TestReadingServerSettingsReturnsErrorIfConnectionIsLost(t *testing.T) {
 	conn, err := pq.Open(pgtest.Start(t))
 	if err != nil {
 		t.Fatal(err)
@@ -426,7 +426,7 @@ func TestALostConnectionIsNotBlamedOnTheSettings(t *testing.T) {
 	}
 }
 
-func TestAURLMayHaveSeveralHosts(t *testing.T) {
+func TestCompleteURLParsesMultipleHostsAndPorts(t *testing.T) {
 	for in, want := range map[string]string{
 		"postgres://u:a,b@h1:5433,h2/db":                                "u a,b h1,h2 5433,5432 /db verify-full read-write",
 		"postgres://u@[::1]:1,[::1],localhost?target_session_attrs=any": "u  ::1,::1,localhost 1,5432,5432 / disable any",
@@ -444,7 +444,7 @@ func TestAURLMayHaveSeveralHosts(t *testing.T) {
 	}
 }
 
-func TestRewindDistinguishesRestoreFromRestartAndFailover(t *testing.T) {
+func TestServerChangeIsClassifiedAsRestartFailoverOrRestoreFromBackup(t *testing.T) {
 	at := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
 	before, after := at.Add(-time.Hour), at.Add(time.Hour)
 	for name, c := range map[string]struct {

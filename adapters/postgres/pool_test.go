@@ -62,7 +62,7 @@ func useAndClose(t *testing.T, pool *sql.DB) {
 
 const sqlSession = `select concat_ws(' ', current_user = session_user, current_setting('statement_timeout'), current_setting('TimeZone'))`
 
-func TestBorrowedSQLPoolIsReturnedUnchanged(t *testing.T) {
+func TestCallerSuppliedSQLPoolKeepsItsSessionSettingsAfterClose(t *testing.T) {
 	address := address(fresh(t, false))
 	if _, err := Open(ctx, Config{DB: ownPool(t, "postgres", address, 3), Mode: Create}); !errors.Is(err, store.ErrInvalid) {
 		t.Errorf("a pool that would deadlock: %v", err)
@@ -75,7 +75,7 @@ func TestBorrowedSQLPoolIsReturnedUnchanged(t *testing.T) {
 	}
 }
 
-func TestSmallestBorrowedPoolCanReconnect(t *testing.T) {
+func TestReconnectWorksWithCallerSuppliedPoolOfFourConnections(t *testing.T) {
 	s, err := Open(ctx, Config{DB: ownPool(t, "postgres", address(fresh(t, false)), 4)})
 	if err != nil {
 		t.Fatal(err)
@@ -92,7 +92,7 @@ func TestSmallestBorrowedPoolCanReconnect(t *testing.T) {
 }
 
 // A pgxpool reuses the sessions that database/sql closes, and does not reveal its connection limit.
-func TestBorrowedPgxpoolIsReturnedUnchanged(t *testing.T) {
+func TestCallerSuppliedPgxpoolKeepsItsSessionSettingsAfterClose(t *testing.T) {
 	config, err := pgxpool.ParseConfig(pgtest.Start(t) + "&pool_max_conns=4")
 	if err != nil {
 		t.Fatal(err)

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-func TestAStoreNeverGoesBackToAnOldPrimary(t *testing.T) {
+func TestStoreNeverReconnectsToOldPrimaryAfterFailover(t *testing.T) {
 	old := pgtest.OwnCluster(t)
 	openHosts := func(hosts ...*pgtest.Cluster) *Store {
 		t.Helper()

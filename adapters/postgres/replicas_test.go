@@ -44,7 +44,7 @@ func replicaConfig(t *testing.T, address string) engine.Config {
 }
 
 // Six replicas start on an empty database, and then again with two newer releases.
-func TestReplicasOfTwoRevisionsStartTogether(t *testing.T) {
+func TestReplicasWithDifferentConfigRevisionsCanStartConcurrently(t *testing.T) {
 	address := newDatabase(t, "pgx")
 	var replicas []engine.Config
 	for range 6 {

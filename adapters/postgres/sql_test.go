@@ -311,7 +311,7 @@ func oneInt(n int64) []byte   { a := array{elem: oid.T_int8}; a.int(n); return a
 
 // The commit function must see the rows of the transaction whose lock it waited for. It therefore refuses any other
 // isolation level.
-func TestTheCommitNeedsReadCommitted(t *testing.T) {
+func TestCommitFunctionRejectsIsolationLevelsAboveReadCommitted(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")
 	args := commitArgs([]pending{{Change: new(transition("d1", uuid.New(), 0)), district: sqlstore.DistrictID("d1")}})

@@ -108,7 +108,7 @@ func checkUpgrade(t *testing.T, release olderRelease, owner string) (newer *Stor
 
 // A migration renames the SQL functions to lock out older releases. Renaming alone does not stop a call that is already
 // running.
-func TestACommitThatWaitsForTheMigrationFails(t *testing.T) {
+func TestOlderReleaseCommitBlockedByMigrationFailsAfterwards(t *testing.T) {
 	forEachOlderRelease(t, checkWaitingCommitFails)
 }
 
@@ -147,7 +147,7 @@ func checkWaitingCommitFails(t *testing.T, release olderRelease) {
 }
 
 // If a migration did not rename the functions, the previous release could go on writing.
-func TestFunctionsAreNamedAfterTheLastMigration(t *testing.T) {
+func TestSQLFunctionNamesEndInLatestMigrationNumber(t *testing.T) {
 	want := fmt.Sprintf("_v%d(", sqlstore.Migrations{FS: migrations}.Count())
 	for name, statement := range statements(t) {
 		for _, suffix := range regexp.MustCompile(`_v\d+\(`).FindAllString(statement, -1) {

@@ -93,7 +93,7 @@ func TestACitizenAppliesAndGetsTheResultInABrowser(t *testing.T) {
 	}
 }
 
-func TestThePagesOfAReceiptAreAccessible(t *testing.T) {
+func TestCaseLookupStatusAndErrorPagesPassAccessibilityChecks(t *testing.T) {
 	f, number := newFixtureWithTwoAsks(t)
 	charged := f.receive("Lê Hà")
 	f.transition(charged.Number, "an", "apologise", input{"reason": "Phải mượn hồ sơ lưu trữ.", "promised": "2026-11-27"})
@@ -106,7 +106,7 @@ func TestThePagesOfAReceiptAreAccessible(t *testing.T) {
 	b.inspect("error", "/public/nothing")
 }
 
-func TestTheListsAreAccessible(t *testing.T) {
+func TestHomeAndDistrictPagesPassAccessibilityChecks(t *testing.T) {
 	f := newCatalogueFixture(t)
 	b := f.browse("")
 	b.inspect("home", "/public")

@@ -32,7 +32,7 @@ func TestCasePageTellsApplicantWhatToBringAndByWhen(t *testing.T) {
 	minh.click(minh.scan(receipt), "English").expect(http.StatusOK, "25 Nov, and is overdue").expectNone("is being processed")
 }
 
-func TestLateCaseWithoutDueDateShowsOriginalDueDate(t *testing.T) {
+func TestLateCaseWithStoppedTimerShowsOriginalDueDate(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": strings.Replace(permit, "stops: [collect,", "stops: [sign, collect,", 1)})
 	receipt := f.receive("Đỗ Minh")
@@ -43,7 +43,7 @@ func TestLateCaseWithoutDueDateShowsOriginalDueDate(t *testing.T) {
 	f.visit("").scan(receipt).expect(http.StatusOK, "Ngày hẹn trước là", "23/11")
 }
 
-func TestAnApologyReachesTheApplicant(t *testing.T) {
+func TestCasePageShowsDelayApologyWithNewPromisedDate(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	f.transition(receipt.Number, "an", "apologise", input{"reason": "Phải mượn hồ sơ lưu trữ.", "promised": "2026-11-27"})
@@ -66,7 +66,7 @@ func TestFeeRequestIsShownWithoutForm(t *testing.T) {
 		expectNone("/actions/", "Bản vẽ")
 }
 
-func TestAFeeIsAnnouncedOnlyWhileItMayBeOwed(t *testing.T) {
+func TestCasePageHidesFeeAfterFullPaymentRefusalOrWithdrawal(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": strings.NewReplacer(
 		"data:\n", "data:\n  fee_paid: {type: money, title: Đã thu | Paid}\n",
@@ -92,7 +92,7 @@ func TestAFeeIsAnnouncedOnlyWhileItMayBeOwed(t *testing.T) {
 	f.visit("").scan(inPart).expect(http.StatusOK, "75.000")
 }
 
-func TestAnOutdatedNoticeIsOnlyListed(t *testing.T) {
+func TestCasePageListsFeeNoticeButAsksForNoActionAfterPayment(t *testing.T) {
 	f := newEmptyFixture(t)
 	f.load(ward, map[string]string{"permit": strings.Replace(permit, "to: payment", "issues: notice, to: payment", 1)})
 	receipt := f.receive("Đỗ Minh")

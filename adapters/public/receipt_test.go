@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-func TestTheLookupMovesTheReceiptIntoACookie(t *testing.T) {
+func TestCaseLookupMovesReceiptCodeFromURLToSessionCookie(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	minh := f.visit("")
@@ -37,7 +37,7 @@ func TestTheLookupMovesTheReceiptIntoACookie(t *testing.T) {
 	minh.open(shown.url.Path).expect(http.StatusNotFound, "nhập mã tra cứu")
 }
 
-func TestTheLinkInANotificationAsksForTheCode(t *testing.T) {
+func TestLookupLinkWithOnlyCaseNumberAsksForReceiptCodeThenShowsCase(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	minh := f.visit("")

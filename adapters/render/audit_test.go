@@ -25,7 +25,7 @@ func TestAuditFiguresIncludeAnOfficeThatOnlyGivesOpinions(t *testing.T) {
 	}
 }
 
-func TestTheAuditShowsTheDistrictsWithMostToExplainFirst(t *testing.T) {
+func TestAuditSummarySortsDistrictsWithMostProblemsFirst(t *testing.T) {
 	audit := auditview.Audit{Figures: make([]auditview.AuditFigures, 6), Passed: auditview.Passed{BuckPassing: 3, Explained: 1}}
 	audit.Figures = append(audit.Figures,
 		auditview.AuditFigures{District: "slow", OriginalDues: map[casefile.OriginalDueStatus]int64{casefile.OriginalDueLate: 1}},

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestOpinionRowShowsAnswerGiven(t *testing.T) {
+func TestConsultationRowShowsOutcomeOfConsultedOfficesChildCase(t *testing.T) {
 	opinion := view.Child{
 		Title: "Fire safety", Number: "1.1", DistrictTitle: "Ward", Procedure: "permit--fire",
 		Outcome: new("done"), StateTitle: "Agreed by silence", Silent: true,

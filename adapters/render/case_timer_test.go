@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestTimerRowMarksLimitAsOverdueAndNotPromise(t *testing.T) {
+func TestTimerRowPutsOverdueLabelOnTimeLimitRatherThanOnPromisedDate(t *testing.T) {
 	promised := time.Date(2027, time.April, 26, 10, 0, 0, 0, time.UTC)
 	timer := view.Timer{Title: "Decision", Deadline: view.Deadline{Missed: true, Promised: &promised}}
 

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-func TestTheHeadlineCountsOverdueApplications(t *testing.T) {
+func TestCityReportHeadlineCountsOverdueCasesButNotLateChildCases(t *testing.T) {
 	ward := report.DistrictCount{Cases: 1, ResultOverdue: 1}
 	landOffice := report.DistrictCount{Children: 1, StepLate: 1}
 	for want, districts := range map[string][]report.DistrictCount{
@@ -24,7 +24,7 @@ func TestTheHeadlineCountsOverdueApplications(t *testing.T) {
 	}
 }
 
-func TestTheTableOfDistrictsShowsAnOfficesLateRequests(t *testing.T) {
+func TestCityReportTableShowsLateStepsOfOfficeThatHasOnlyChildCases(t *testing.T) {
 	p := NewPrinter(i18n.EN)
 	p.writeCityTable(&report.City{Districts: []report.DistrictCount{
 		{Title: "East", Cases: 1, ResultOverdue: 1},

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestASumOfOverAHundredHoursHasNoMinutes(t *testing.T) {
+func TestFormatOverrunRoundsToWholeHoursAbove100Hours(t *testing.T) {
 	for minutes, want := range map[int64]string{
 		99*60 + 59:  "99 h 59 min",
 		100*60 + 1:  "100 h",

@@ -119,7 +119,7 @@ func TestDiffReportsEveryChangedFormKey(t *testing.T) {
 	}
 }
 
-func TestDiffReportsChangedOwnerDespiteSameWording(t *testing.T) {
+func TestDiffReportsChangedStepOwnerRoleEvenIfDisplayedTextIsSame(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
 		"steps: {xem_xet: {owner: officer@kinh_te, written: Chuyên viên Phòng Kinh tế, duty: Xét, decides: true}}\n"
 	before, _ := compile("p", []byte(file))

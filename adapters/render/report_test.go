@@ -14,7 +14,7 @@ import (
 
 // A finding that still awaits an explanation is not ready. The unit's own report shows it, but the district's report
 // only counts it.
-func TestFindingAppearsInUnitReportAtOnceAndDistrictReportWhenReady(t *testing.T) {
+func TestFindingAwaitingExplanationIsListedInUnitReportButNotInDistrictReport(t *testing.T) {
 	idle := func(message string, seconds float64, isReady bool) report.CaseFinding {
 		return report.CaseFinding{Ready: isReady, Finding: view.Finding{
 			Indicator: "idle", Family: finding.Delay, Title: "Idle", Severity: finding.Warning, Message: message, WorkingSeconds: seconds,
@@ -41,7 +41,7 @@ func TestFindingAppearsInUnitReportAtOnceAndDistrictReportWhenReady(t *testing.T
 	}
 }
 
-func TestPastPeriodReportStatesCutOffForItsHours(t *testing.T) {
+func TestPastPeriodReportStatesDateUpToWhichHoursAreCounted(t *testing.T) {
 	end := time.Date(2026, time.March, 31, 10, 0, 0, 0, time.UTC)
 	district := report.DistrictReport{
 		Indicators: new("x"), Zone: calendar.Vietnam.Zone(), To: end,
@@ -66,7 +66,7 @@ func TestPastPeriodReportStatesCutOffForItsHours(t *testing.T) {
 	}
 }
 
-func TestAReportSaysHowItsOverdueCasesDifferFromTheOverviews(t *testing.T) {
+func TestReportWithOverdueCasesNotesThatCasesWithRestartedTimersAreCounted(t *testing.T) {
 	for overdue, wantsNote := range map[int]bool{0: false, 1: true} {
 		district := report.DistrictReport{
 			Indicators: new("x"), Zone: calendar.Vietnam.Zone(),
@@ -79,7 +79,7 @@ func TestAReportSaysHowItsOverdueCasesDifferFromTheOverviews(t *testing.T) {
 	}
 }
 
-func TestWorkLogExplainsDifferingOverrunTotals(t *testing.T) {
+func TestWorkLogAddsNoteWhenItsOverrunTotalDiffersFromOverviewTotal(t *testing.T) {
 	log := report.WorkLog{Period: "2026-11", OverrunSeconds: 5 * 3600}
 	log.Count = 1
 	log.Items = []report.CompletedWork{{Overrun: 2 * 3600, Zone: calendar.Vietnam.Zone()}}

@@ -28,7 +28,7 @@ func overwriteTable(t *testing.T, s *Store, table string) {
 	}
 }
 
-func TestDamageStopsWrites(t *testing.T) {
+func TestDetectedDatabaseCorruptionBlocksFurtherWrites(t *testing.T) {
 	for name, c := range map[string]struct {
 		isRead bool
 		within time.Duration

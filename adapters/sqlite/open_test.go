@@ -52,7 +52,7 @@ func win(t testing.TB, s *Store, c store.Change) {
 	}
 }
 
-func TestAMissingFileIsNotCreated(t *testing.T) {
+func TestOpenFailsWithoutCreatingMissingFileInExistingOrReadOnlyMode(t *testing.T) {
 	dir := t.TempDir()
 	for _, mode := range []Mode{Existing, ReadOnly} {
 		_, err := Open(ctx, Config{Path: filepath.Join(dir, "none.db"), Mode: mode})
@@ -161,7 +161,7 @@ func TestDamagedFileReturnsErrCorrupt(t *testing.T) {
 
 // The next writer finishes an interrupted migration. A reader does not migrate, but must be able to read a file of any
 // release. Otherwise older backups could not be restored or deleted, nor older audit copies audited.
-func TestAHalfDoneMigrationIsFinished(t *testing.T) {
+func TestInterruptedMigrationIsCompletedByNextWriterButNotByReader(t *testing.T) {
 	files, err := fs.Sub(migrations, "migration")
 	if err != nil {
 		t.Fatal(err)
@@ -260,7 +260,7 @@ func TestConcurrentOpenersCanCreateSameFile(t *testing.T) {
 }
 
 // A process that is creating the file holds its write lock before the file is in WAL mode.
-func TestCreatingWaitsForAnotherCreator(t *testing.T) {
+func TestOpenWaitsForAnotherProcessCreatingSameDatabaseFile(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "shared.db")
 	other, err := sql.Open("sqlite", "file:"+path+"?_txlock=immediate")
 	if err != nil {
@@ -279,7 +279,7 @@ func TestCreatingWaitsForAnotherCreator(t *testing.T) {
 	s.Close()
 }
 
-func TestReadingWritesNoRow(t *testing.T) {
+func TestReadOnlyModeAllowsReadsAndRejectsWrites(t *testing.T) {
 	s := create(t, false)
 	enrol(t, s)
 	c := change(uuid.New(), 0, uuid.New())
@@ -433,7 +433,7 @@ func TestAnErasedRowLeavesNoCopyOnItsFormerPage(t *testing.T) {
 }
 
 // Sessions and the clock replace items constantly, so an ordinary replacement must not search the file for old copies.
-func TestOnlyAnErasureSearchesForCopiesOfAnItem(t *testing.T) {
+func TestPutItemsScrubsLeftoverBytesFromDatabaseFileOnlyForErasures(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 	item := store.Item{Kind: "name", Name: "an", Value: []byte("An")}

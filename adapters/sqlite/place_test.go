@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-func TestNoWriteIsAcknowledgedOnceTheFileIsDisplaced(t *testing.T) {
+func TestWritesFailAfterDatabaseFileIsDeletedMovedReplacedOrTruncated(t *testing.T) {
 	for name, displace := range map[string]func(path string) error{
 		"folder deleted": func(path string) error { return os.RemoveAll(filepath.Dir(path)) },
 		"wal deleted":    func(path string) error { return os.Remove(path + "-wal") },

@@ -189,7 +189,7 @@ func TestDistrictHeadIsReadFromIndexes(t *testing.T) {
 	}
 }
 
-func TestLoadLooksUpEachCaseInBothTables(t *testing.T) {
+func TestLoadQueryPlanUsesDistrictAndCaseKeyForBothLookups(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 

@@ -45,7 +45,7 @@ func TestScoreMatchesFindingsToLabelsByCaseUnitAndPeriod(t *testing.T) {
 	}
 }
 
-func TestLabelWithoutUnitsMatchesOnlyFindingThatBlamesNobody(t *testing.T) {
+func TestScoringMatchesLabelWithoutUnitsOnlyToFindingThatBlamesNobody(t *testing.T) {
 	late := []city.Label{{Case: "a", Indicator: "overdue", From: city.Start, To: city.Start}}
 	for _, parties := range [][]finding.Party{nil, {{Part: finding.Held, Unit: "desk"}}} {
 		found := caseFinding{Case: "a", Finding: view.Finding{Indicator: "overdue", From: city.Start, To: city.Start, At: city.Start, Parties: parties}}
@@ -66,7 +66,7 @@ func delayFinding(indicator string, units ...string) caseFinding {
 }
 
 // Either indicator satisfies a label with an alternative. It counts once, and is missed if neither finds it.
-func TestLabelWithAlternativeIsSatisfiedOnceByEitherIndicator(t *testing.T) {
+func TestScoringCountsLabelOnceWhenMainOrAlternativeIndicatorFindsIt(t *testing.T) {
 	labels := []city.Label{{
 		Case: "a", Indicator: "idle", Alternative: "overdue", Units: []string{"desk"}, From: city.Start, To: city.Start,
 	}}
@@ -93,7 +93,7 @@ func TestLabelWithAlternativeIsSatisfiedOnceByEitherIndicator(t *testing.T) {
 	}
 }
 
-func TestAmbiguousLabelExcusesOnlyFindingAgainstItsUnit(t *testing.T) {
+func TestScoringIgnoresFindingOnAmbiguousLabelOnlyIfItBlamesSameUnit(t *testing.T) {
 	labels := []city.Label{{
 		Case: "a", Indicator: "overdue", Units: []string{"desk"}, From: city.Start, To: city.Start, Ambiguous: "close",
 	}}
@@ -116,7 +116,7 @@ func TestAmbiguousLabelExcusesOnlyFindingAgainstItsUnit(t *testing.T) {
 
 // A finding of a pattern that the simulation did not plant is wrong if its evidence includes even one case without an
 // ambiguous label.
-func TestUnplannedPatternFindingIsWrongUnlessAllItsCasesAreAmbiguous(t *testing.T) {
+func TestScoringCountsUnplantedPatternAsFalsePositiveUnlessAllCasesAreAmbiguous(t *testing.T) {
 	friday := city.Start.AddDate(0, 0, 4)
 	habit := caseFinding{Cases: []string{"a", "b"}, Finding: view.Finding{
 		Indicator: "easy-first", From: city.Start, To: friday, At: friday, Parties: []finding.Party{{Part: finding.Held, Unit: "desk"}},

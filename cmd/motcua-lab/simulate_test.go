@@ -216,7 +216,7 @@ func TestSimulatedDisruptionsAreExcusedButNeglectIsFound(t *testing.T) {
 	}
 }
 
-func TestSimulatedScenarioIsPlantedAloneWithOnlyFlag(t *testing.T) {
+func TestSimulatedCityContainsOnlyScenarioNamedByOnlyFlag(t *testing.T) {
 	testenv.NeedFull(t)
 	one := simulation(t, 1, func(s *simulate) { s.weeks, s.only = 4, "overdue" })
 	if len(one.card.scores) != 1 || one.card.scores[0].Planted < 5 || one.card.scores[0].Controls < 5 {
@@ -224,7 +224,7 @@ func TestSimulatedScenarioIsPlantedAloneWithOnlyFlag(t *testing.T) {
 	}
 }
 
-func TestSimulateWritesLabels(t *testing.T) {
+func TestSimulateWritesGroundTruthLabelsToJSONLinesFile(t *testing.T) {
 	testenv.NeedFull(t)
 	file := filepath.Join(t.TempDir(), "labels.jsonl")
 	args := []string{"simulate", "--weeks", "4", "--daily", "3", "--only", "ping-pong", "--score", "--json", "--labels", file}

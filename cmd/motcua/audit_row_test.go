@@ -163,7 +163,7 @@ func TestAuditFindsOrphanRowsAndUnrecordedErasures(t *testing.T) {
 	}
 }
 
-func TestAuditNamesTheRecordThatDoesNotFit(t *testing.T) {
+func TestAuditReportsPositionOfConfigLogRecordThatBreaksHashChain(t *testing.T) {
 	d := newDesk(t)
 	configLog := d.query("select bytes from register order by position")
 	prev := sha256.Sum256([]byte(configLog[0]))

@@ -7,7 +7,7 @@ import (
 
 // A witness needs no login. It goes on after a district that fails, and exits with status 1 once the server's history
 // differs from what it saw before.
-func TestAuditWitnessDetectsChangedServerHistory(t *testing.T) {
+func TestAuditWitnessFailsWhenServerContradictsSavedCheckpoints(t *testing.T) {
 	fixClock(t)
 	checkpoints := t.TempDir()
 	serve := func() (db, address string) {

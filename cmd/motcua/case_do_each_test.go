@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-func TestAKilledCommandForManyCasesCanBeRepeated(t *testing.T) {
+func TestKilledBatchCaseCommandCanBeSafelyRepeated(t *testing.T) {
 	testenv.NeedFull(t)
 	t.Run("SQLite", func(t *testing.T) { killAndRepeat(t, filepath.Join(t.TempDir(), "motcua.db")) })
 	t.Run("PostgreSQL", func(t *testing.T) { killAndRepeat(t, pgtest.Start(t)) })

@@ -24,7 +24,7 @@ func TestFindVersionReportsFailedRead(t *testing.T) {
 	}
 }
 
-func TestFindVersionFindsAShippedExample(t *testing.T) {
+func TestFindVersionFindsBuiltInExampleProcedureWithEmptyDatabase(t *testing.T) {
 	dir := t.TempDir()
 	a := &app{&cli.App{Out: io.Discard, Err: io.Discard, AttachmentsAt: dir, Getenv: func(string) string { return "" }}}
 	s, err := a.tryOpen(t.Context(), filepath.Join(dir, "motcua.db"), cli.Create)

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-func TestADamagedCaseIsNamedOnceAndByItsNumber(t *testing.T) {
+func TestListAndReportCommandsWarnOfCorruptedCaseOnceByCaseNumber(t *testing.T) {
 	d := newDesk(t)
 	broken := d.copy()
 	number := d.get("case", "show", broken)["number"].(string)
@@ -72,7 +72,7 @@ func TestDamagedLogErrorNamesNoCase(t *testing.T) {
 
 // Work goes on after the damage, so the earlier backup alone would lose a case. The backup that is made meanwhile can be
 // restored and repaired too.
-func TestAnEntryIsRepairedAsTheGuideSays(t *testing.T) {
+func TestRepairCommandsInGuideFixCorruptedJournalEntry(t *testing.T) {
 	blocks := repairSection.commands(t, 3)
 	const script = `export MOTCUA_LANG=en
 open() { motcua case open birth-registration --as diep --set requester=$1 --set child_name=$1 --on-paper declaration --key $1; }

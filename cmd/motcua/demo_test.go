@@ -75,7 +75,7 @@ func TestDemoOutputIsDeterministicForSeed(t *testing.T) {
 }
 
 // The city has a clock of its own, so the demo tells the same story today and in 200 days.
-func TestDemoBeginsWithBuckPassingCaseOnAnyDate(t *testing.T) {
+func TestDemoOutputStartsWithSameRepeatedlyReturnedCaseOnAnyDate(t *testing.T) {
 	testenv.NeedFull(t)
 	_, out, errs := run("", "demo", "--lang", "en")
 	if !strings.HasPrefix(out, "Trần Thị Mai’s application was sent back 3 times and is overdue.\n") || strings.Count(out, "\n") > 30 {
@@ -255,7 +255,7 @@ func TestDemoRejectsInvalidArguments(t *testing.T) {
 	}
 }
 
-func TestShellWordsAreQuoted(t *testing.T) {
+func TestShellQuoteQuotesOnlyArgumentsWithSpecialCharacters(t *testing.T) {
 	for in, want := range map[string]string{"a/b-1.db": "a/b-1.db", "my city.db": "'my city.db'", "o'clock": `'o'\''clock'`} {
 		if got := shellQuote(in); got != want {
 			t.Errorf("shellWord(%q) = %s, want %s", in, got, want)

@@ -146,7 +146,7 @@ func TestTheOrderOfDistrictFilesDoesNotMatter(t *testing.T) {
 	}
 }
 
-func TestADistrictFileLooksInItsOwnFolderFirst(t *testing.T) {
+func TestDistrictLoadPrefersReferencedFilesInSameFolderAsDistrictFile(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, district := range []string{"a", "b"} {
 		must(t, os.Mkdir(district, 0o700))

@@ -32,7 +32,7 @@ func digests(t *testing.T, folder string) map[string]string {
 	return all
 }
 
-func TestCommandsRefuseAnIncompatibleDatabaseUntouched(t *testing.T) {
+func TestCommandsRejectIncompatibleDatabaseWithoutModifyingIt(t *testing.T) {
 	oldFolder, newFolder := t.TempDir(), t.TempDir()
 	places := strings.NewReplacer("OLD", oldFolder, "NEW", newFolder)
 	runLine := func(line string) (status int, errs string) {

@@ -15,7 +15,7 @@ import (
 // A command reads every flag that it declares. The test follows each function that builds a command through all
 // functions of this package that it uses, and looks there for a read of each flag's variable. A struct of another package
 // counts as read when it is passed on whole. For the events of a case, checkEvent refuses what the engine would ignore.
-func TestEveryFlagIsRead(t *testing.T) {
+func TestEveryDeclaredFlagIsUsedByItsCommand(t *testing.T) {
 	names, err := filepath.Glob("*.go")
 	must(t, err)
 	set := token.NewFileSet()

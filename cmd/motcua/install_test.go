@@ -25,7 +25,7 @@ const moduleRoot = "../.."
 var published = module.Version{Path: "github.com/motcua/motcua", Version: "v0.12.3"}
 
 // These are the conditions of `go install …@VERSION` that can be checked without a build.
-func TestModuleCanBePublished(t *testing.T) {
+func TestGoModuleHasNoReplaceOrExcludeAndFormsValidModuleZip(t *testing.T) {
 	mod, err := modfile.Parse("go.mod", readGoMod(t), nil)
 	must(t, err)
 	if len(mod.Exclude)+len(mod.Replace) > 0 {

@@ -41,7 +41,7 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"motcua": main})
 }
 
-func TestUnwritableOutputIsAFailure(t *testing.T) {
+func TestCommandExitsWithFailureWhenStdoutCannotBeWritten(t *testing.T) {
 	closed, err := os.Create(filepath.Join(t.TempDir(), "out"))
 	must(t, err)
 	must(t, closed.Close())
@@ -52,7 +52,7 @@ func TestUnwritableOutputIsAFailure(t *testing.T) {
 	}
 }
 
-func TestUnusableFilesAreRefusedAtOnce(t *testing.T) {
+func TestCommandsRejectOversizedProcedureFileAndMissingCertificateAtOnce(t *testing.T) {
 	huge := filepath.Join(t.TempDir(), "huge.yaml")
 	must(t, os.WriteFile(huge, nil, 0o600))
 	must(t, os.Truncate(huge, 1<<30))

@@ -90,7 +90,7 @@ func TestProcedureLintJSONIsOneDocument(t *testing.T) {
 	}
 }
 
-func TestProcedureLintFindsChildrenBesideTheFileFirst(t *testing.T) {
+func TestProcedureLintPrefersChildProcedureInSameFolderOverBuiltInOne(t *testing.T) {
 	file := brokenFolder + "c31-no-join.yaml" // its child ships
 	if _, out, _ := run("", "procedure", "lint", file); strings.Contains(out, "C34") {
 		t.Errorf("the shipped child was not found: %s", out)

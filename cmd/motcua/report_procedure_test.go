@@ -226,7 +226,7 @@ func figuresFromLog(cases [][]arrival, week int) map[string]int {
 	return figures
 }
 
-func TestTheFiguresOfAProcedureEqualThoseOfItsEventLog(t *testing.T) {
+func TestProcedureReportFiguresMatchThoseComputedFromExportedEventLog(t *testing.T) {
 	t.Parallel()
 	db := newSignboardTown(t)
 	cases := arrivalsIn(t, export(t, db, "town.xes"))

@@ -101,7 +101,7 @@ const (
 	abortCopies   = `select pg_terminate_backend(pid)` + stalledCopies
 )
 
-func TestARolloutSurvivesAKillHalfway(t *testing.T) {
+func TestProcedureRolloutCompletesAfterServerIsKilledHalfway(t *testing.T) {
 	db := pgtest.Start(t)
 	c := emptyCountry(t, db, db)
 	c.loadProvince()

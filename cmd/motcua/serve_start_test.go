@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/enginetest/testenv"
 )
 
-func TestADoubleClickOpensTheSetup(t *testing.T) {
+func TestLaunchByDoubleClickOpensSetupPageInBrowser(t *testing.T) {
 	folder := t.TempDir()
 	browser, opened := filepath.Join(folder, "browser"), filepath.Join(folder, "opened")
 	must(t, exec.Command(testenv.Program(t, "mkfifo"), opened).Run())
@@ -54,7 +54,7 @@ func TestADoubleClickOpensTheSetup(t *testing.T) {
 	must(t, testenv.Receive(t, "the server to stop", ended))
 }
 
-func TestAFailedDoubleClickWaitsForEnter(t *testing.T) {
+func TestFailedLaunchByDoubleClickWaitsForEnterBeforeClosing(t *testing.T) {
 	var window strings.Builder
 	keyboard := strings.NewReader("\n")
 	env := map[string]string{"MOTCUA_LISTEN": "127.0.0.1:99999"}

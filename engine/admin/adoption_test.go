@@ -304,7 +304,7 @@ func TestAdoptingAndWithdrawingDecisionsLeavesRightVersionInForce(t *testing.T) 
 	}
 }
 
-func TestARefusedAdoptionPublishesNothing(t *testing.T) {
+func TestRejectedAdoptDoesNotPublishProcedureFile(t *testing.T) {
 	p := virtualProvince(t)
 	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []source.File{letterFile(4, "chair")}})
 	wantText(t, fmt.Sprint(err), "nothing was recorded")
@@ -312,7 +312,7 @@ func TestARefusedAdoptionPublishesNothing(t *testing.T) {
 	p.expect("a4 b4 c4")
 }
 
-func TestAdoptRefusesASecondProcedureUnderOneCode(t *testing.T) {
+func TestAdoptRejectsDuplicateProcedureCodeAtSameLevelUnlessVariant(t *testing.T) {
 	p := virtualProvince(t)
 	coded := func(name, level string) source.File {
 		return decided(name, 1, "1/QĐ", "legal:", "code: \"1.000001\"\nlevel: "+level+"\nlegal:")
@@ -375,7 +375,7 @@ func TestScheduledAdoptionTakesEffectOnItsDate(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAdoptRespectsEffectiveDateOfVersion(t *testing.T) {
+func TestAdoptNeverActivatesProcedureVersionBeforeItsEffectiveDate(t *testing.T) {
 	p := virtualProvince(t)
 	dated := letterFile(4, "chair")
 	dated.Text = []byte(edited(string(dated.Text), "[Luật]", `[Luật], from: "`+dayAfter(7).String()+`"`))
@@ -407,7 +407,7 @@ func TestAdoptRespectsEffectiveDateOfVersion(t *testing.T) {
 	p.expect("a4 b1 c1")
 }
 
-func TestAdoptWithdrawsABadVersion(t *testing.T) {
+func TestWithdrawingProcedureVersionRestoresPreviousVersionForNewCases(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"a"}})
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"b"}, On: dayAfter(2)})
@@ -449,7 +449,7 @@ func TestAdoptRequiresAdministratorOfTargetDistricts(t *testing.T) {
 	}
 }
 
-func TestAdoptFollowsAMerger(t *testing.T) {
+func TestMergedDistrictInheritsActiveAndScheduledProcedureVersions(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, Districts: []string{"a"}})
 	p.adopt(admin.Adoption{Version: 3, Districts: []string{"a"}, On: dayAfter(2)})
@@ -541,7 +541,7 @@ func TestDistrictFileNeverUndoesAdoption(t *testing.T) {
 }
 
 // No case runs under a version before its date: not by an earlier receipt, and not as a child.
-func TestNoCaseRunsBeforeItsVersionApplies(t *testing.T) {
+func TestCaseCannotRunUnderProcedureVersionBeforeItsEffectiveDate(t *testing.T) {
 	p := virtualProvince(t)
 	today := calendar.DateOf(Monday.Year(), Monday.Month(), Monday.Day())
 	dated := func(name string, from calendar.Date, more ...string) source.File {
@@ -689,7 +689,7 @@ func stormCalendar(t testing.TB) *calendar.Calendar {
 
 // A scheduled file with an older revision is refused like any other file. Once it takes effect, a scheduled file raises
 // the district's revision.
-func TestScheduledFileChecksAndIncrementsRevision(t *testing.T) {
+func TestOlderDistrictFileRevisionIsRejectedWhenOrAfterSchedulingFile(t *testing.T) {
 	p := virtualProvince(t)
 	p.Load(commune("a") + "revision: 2\n")
 	for _, o := range []admin.LoadOptions{{DryRun: true}, {On: dayAfter(1)}} {
@@ -736,7 +736,7 @@ func TestWardCannotRemoveProvinceAsAdministrator(t *testing.T) {
 	p.Load(alone)
 }
 
-func TestAdoptTriesADraftWithoutPublishingIt(t *testing.T) {
+func TestAdoptPreviewValidatesDraftProcedureWithoutPublishingIt(t *testing.T) {
 	p := virtualProvince(t)
 	_, err := admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: []source.File{letterFile(4, "chair")}, DryRun: true})
 	wantText(t, fmt.Sprint(err), "«chair»")
@@ -756,7 +756,7 @@ func TestMultiWardMigrationNeedsAuthorAuthorisedInAllWards(t *testing.T) {
 }
 
 // In the short form of a procedure, the timer starts at the first step, whichever that is.
-func TestCasesMigrateWhenTheFirstStepChanges(t *testing.T) {
+func TestCaseMigrationHandlesNewVersionThatRemovesOrRenamesFirstStep(t *testing.T) {
 	const (
 		scan = "  scan: {owner: one_stop, within: 1 working day, duty: Số hóa | Scan}\n"
 		work = "  work: {owner: one_stop, within: 2 working days, duty: Soạn | Draft}\n"
@@ -854,7 +854,7 @@ func TestAdoptNamesTheFilesThatDeclareOneVersion(t *testing.T) {
 	wantText(t, err.Error(), "one.yaml and two.yaml both declare letter")
 }
 
-func TestOfficeWithOtherWorkDoesNotBlockNewVersion(t *testing.T) {
+func TestDistrictNotUsingProcedureDoesNotBlockRolloutOfNewVersion(t *testing.T) {
 	p := virtualProvince(t)
 	p.Load("language: 1\ndistrict: police\ncalendar: weekdays\nunits: {post: {title: Post, officers: {son: [officer]}}}\nroles: {officer: post}")
 	p.adopt(admin.Adoption{Version: 2})

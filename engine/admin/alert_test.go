@@ -129,7 +129,7 @@ func TestACommitThatNeverReturnsIsReported(t *testing.T) {
 	})
 }
 
-func TestBackgroundWorkThatHangsIsReported(t *testing.T) {
+func TestHungBackgroundJobRaisesAlert(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, gate := memory.New(memory.Config{}), make(chan struct{})
 		city := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Skew: -1, Poll: time.Minute})

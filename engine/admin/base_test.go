@@ -75,7 +75,7 @@ func TestExportedFileIsRefusedAfterItsDistrictChanges(t *testing.T) {
 	}
 }
 
-func TestAWardsExportStaysValidWhenItsProvinceChanges(t *testing.T) {
+func TestExportedWardFileStillLoadsAfterProvinceConfigChanges(t *testing.T) {
 	p, _ := newStandard(t)
 	exported, err := admin.For(p.InDistrict("a")).DistrictFile(t.Context())
 	Must(t, err)
@@ -139,7 +139,7 @@ func TestConcurrentClosuresAndStaffFilesLoseNoUpdates(t *testing.T) {
 	}
 }
 
-func TestAStaffFileDoesNotReopenAClosedDay(t *testing.T) {
+func TestLoadingDistrictFileThatOmitsClosedDayKeepsDayClosed(t *testing.T) {
 	member, _ := newStandard(t)
 	for file, p := range map[string]testProvince{commune("a"): virtualProvince(t), followingWard("a"): member} {
 		Must(t, ErrOf(admin.For(p.Client).CloseDays(t.Context(), stormIn(4, "a"))))
@@ -161,7 +161,7 @@ func TestAStaffFileDoesNotReopenAClosedDay(t *testing.T) {
 	}
 }
 
-func TestAStaffFileDoesNotRemoveAWorkedDay(t *testing.T) {
+func TestLoadingDistrictFileThatOmitsMakeUpWorkingDayKeepsThatDay(t *testing.T) {
 	member, _ := newStandard(t)
 	for file, p := range map[string]testProvince{commune("a"): virtualProvince(t), followingWard("a"): member} {
 		ward := CityOf(t, p.Engine, p.Store)
@@ -183,7 +183,7 @@ func TestAStaffFileDoesNotRemoveAWorkedDay(t *testing.T) {
 	}
 }
 
-func TestAFileScheduledForANewDistrictKeepsLaterClosures(t *testing.T) {
+func TestScheduledFileForNewDistrictKeepsDaysOffAddedAfterScheduling(t *testing.T) {
 	p := virtualProvince(t)
 	Must(t, ErrOf(p.TryLoad(edited(commune("d"), "chi:", "cam:"), admin.LoadOptions{On: dayAfter(1)})))
 	p.Load(commune("d") + dayOff(3))

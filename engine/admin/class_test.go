@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestAWardCannotChangeItsOwnClasses(t *testing.T) {
+func TestOnlyProvinceCanChangeWardClassificationSuchAsRemoteOrIsland(t *testing.T) {
 	p := virtualProvince(t)
 	load := func(district, officer, classes string) error {
 		client := p.As(view.Identity{District: district, Officer: officer}).InDistrict("a")

@@ -145,7 +145,7 @@ func TestClockIsUntrustedAtStartAfterLongGapOrBackwardJump(t *testing.T) {
 	}
 }
 
-func TestIdleServerTimeIsNotTreatedAsDowntime(t *testing.T) {
+func TestClockStaysTrustedAfterLongIdleUptimeWithSmallCorrections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m := &machine{t: t, began: time.Now()}
 		m.store = memory.New(memory.Config{Now: m.now})
@@ -215,7 +215,7 @@ func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
 	})
 }
 
-func TestTheClockIsConfirmedAfterADistrictHasLeft(t *testing.T) {
+func TestConfirmClockSucceedsAfterDistrictMovedToAnotherDatabase(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m, _ := newMachine(t, Monday)
 		leave := backup.Options{District: "police", Leave: true}

@@ -28,7 +28,7 @@ func wantCounterHours(c *City, want string) {
 	}
 }
 
-func TestCounterHoursSurviveAnotherEditionOfTheCalendar(t *testing.T) {
+func TestAdoptingNewCalendarEditionKeepsDistrictsCounterHours(t *testing.T) {
 	c := VirtualCity(t)
 	c.Load(editedFile(c, openUntil(12)))
 	next := stormCalendar(t)
@@ -43,7 +43,7 @@ func TestCounterHoursSurviveAnotherEditionOfTheCalendar(t *testing.T) {
 
 // A calendar does not store how a file grouped its hours into lines. That difference must not be mistaken for a later
 // change of the hours.
-func TestAScheduledFileChangesCounterHours(t *testing.T) {
+func TestScheduledDistrictFileAppliesItsCounterHoursUnlessTheyChangedSince(t *testing.T) {
 	c := VirtualCity(t)
 	c.Load(editedFile(c, openUntil(12)))
 	Must(t, ErrOf(c.TryLoad(editedFile(c, openUntil(11)), admin.LoadOptions{On: inMarch(3)})))

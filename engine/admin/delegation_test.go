@@ -62,7 +62,7 @@ func auditsGuest(c *City, officer string) bool {
 	return c.AsOfficer("host", officer).InDistrict("guest").Can(c.T.Context(), auth.OpAudit, "") == nil
 }
 
-func TestChangingDelegatesNeedsTheRightInTheDelegatingDistrict(t *testing.T) {
+func TestChangingWhoHoldsDelegatedRoleRequiresPermissionInGrantingDistrict(t *testing.T) {
 	const inspectors = "inspectors: {title: Thanh tra | Inspectors, officers: {khue: {name: Khuê, login: khue, roles: [auditor]}}}"
 	for name, file := range map[string]string{
 		"a new auditor":       Replaced(host, "{khue:", "{ich: [auditor], khue:"),

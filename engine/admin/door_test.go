@@ -122,7 +122,7 @@ func TestDistrictTitleMustBeUniqueOnlyWithinProvince(t *testing.T) {
 	Must(t, ErrOf(loadOwn(c, "lake", Replaced(lake, "Xã Hồ", "Xã Tân Ân"), admin.LoadOptions{})))
 }
 
-func TestAMergerKeepsADelegation(t *testing.T) {
+func TestCrossDistrictAuditorKeepsAccessAfterEitherDistrictMerges(t *testing.T) {
 	audited := Replaced(lake, "roles: {}", `roles: {auditor: ["hill:watch"]}`)
 	peak := Replaced(hill, "district: hill", "district: peak\ncontinues: [hill]")
 	bay := Replaced(audited, "district: lake", "district: bay\ncontinues: [lake]")
@@ -152,7 +152,7 @@ func TestAMergerKeepsADelegation(t *testing.T) {
 	}
 }
 
-func TestAWarningListsOnlyTheUnitsOfADistrictThatConsents(t *testing.T) {
+func TestUnknownUnitWarningListsOtherDistrictsUnitsOnlyIfItAcceptsRequests(t *testing.T) {
 	c := newNeighbours(t)
 	asking := Replaced(Ward, "police:hq", "hill:typo")
 	auditedByTypo := Replaced(shore, "roles: {}", `roles: {auditor: ["hill:typo"]}`)
@@ -179,7 +179,7 @@ func TestAPreviewCountsNoConfidentialCaseForAnAdministrator(t *testing.T) {
 	}
 }
 
-func TestChildInAnotherDistrictOpensOnlyAfterConsent(t *testing.T) {
+func TestChildCaseOpensInAnotherDistrictOnlyOnceThatDistrictConsents(t *testing.T) {
 	for name, consent := range map[string][]string{
 		"by name":                 {Police},
 		"the ward joins it later": {Replaced(Police, "answers: [ward]", "province: highlands"), Ward + "province: highlands\n"},
@@ -239,7 +239,7 @@ states:
   granted: {title: Đã cấp | Granted, outcome: done}
 `
 
-func TestAdoptionListsTheUnboundOffices(t *testing.T) {
+func TestAdoptSucceedsAndListsExternalOfficesNotMappedToAnyUnit(t *testing.T) {
 	c := VirtualCity(t)
 	files := []source.File{{Name: "stall.yaml", Text: []byte(marketStall)}}
 	rollout, err := admin.For(c.Operator().InLanguage(i18n.EN)).Adopt(t.Context(), admin.Adoption{Files: files, Districts: []string{"ward"}})

@@ -131,7 +131,7 @@ func TestPreviewCombinesSeveralChangesToOneConfigLog(t *testing.T) {
 	wantOutline(t, effect, "province changed 0, a changed 1, b changed 0")
 }
 
-func TestADryRunLeavesNoTrace(t *testing.T) {
+func TestDryRunOfLoadOrAdoptChangesNeitherDatabaseNorCaches(t *testing.T) {
 	p, db := newStandard(t)
 	p.file("a")
 	db.Inject(storetest.Fault{})
@@ -164,7 +164,7 @@ func TestARefusedFileKeepsAllFilesFromLoading(t *testing.T) {
 	wantNoWrite(t, db)
 }
 
-func TestRepeatingAnInterruptedLoadFinishesIt(t *testing.T) {
+func TestRetryingInterruptedLoadAppliesRemainingDistrictFiles(t *testing.T) {
 	p, db := newStandard(t)
 	texts := []string{followingWard("a") + dayOff(3), followingWard("b") + dayOff(3)}
 	db.Inject(storetest.Fault{Op: "Append", Call: 2, Persistent: true})
@@ -193,7 +193,7 @@ func TestPreviewShowsScheduledChangeAsIfMadeToday(t *testing.T) {
 	p.expectLetter("a", 1, 11)
 }
 
-func TestACalendarsAdoptionPreviewsDueDates(t *testing.T) {
+func TestCalendarAdoptionPreviewCountsCasesWhoseDueDateWouldMove(t *testing.T) {
 	p, _ := newStandard(t)
 	p.file("a")
 	weekdays, err := procedures.Calendar("weekdays")
@@ -208,7 +208,7 @@ func TestACalendarsAdoptionPreviewsDueDates(t *testing.T) {
 	wantOutline(t, effect, "a scheduled 1, b scheduled 0, province scheduled 0")
 }
 
-func TestPreviewOnlyNamesUnavailableWard(t *testing.T) {
+func TestLoadResultNamesUnavailableWardWithoutReportingItsChanges(t *testing.T) {
 	p, db := newStandard(t)
 	p.file("a")
 	db.Inject(storetest.Fault{District: "b"})
@@ -245,7 +245,7 @@ func TestMergerPreviewNamesOfficersWhoLosePost(t *testing.T) {
 	}
 }
 
-func TestPreviewOnlyNamesDistrictThatCallerDoesNotAdminister(t *testing.T) {
+func TestLoadPreviewHidesCaseCountOfDistrictThatCallerDoesNotAdminister(t *testing.T) {
 	p, _ := newStandard(t)
 	p.Load(edited(Ward, "police:hq", "a:desk"))
 
@@ -265,7 +265,7 @@ func TestPreviewMatchesLoadOnRestoredProvince(t *testing.T) {
 	}
 }
 
-func TestARehearsalReportsItsProgress(t *testing.T) {
+func TestDistrictLoadPreviewReportsProgressForEachStep(t *testing.T) {
 	p, _ := newStandard(t)
 	var steps []string
 	report := func(done, total int) { steps = append(steps, fmt.Sprint(done, "/", total)) }

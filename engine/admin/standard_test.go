@@ -87,7 +87,7 @@ func (p testProvince) positionOf(district string) int64 {
 	return found[0].ConfigLog
 }
 
-func TestANewWardRunsTheStandardAndIsAuditedAlone(t *testing.T) {
+func TestNewWardRunsProvinceConfigAndItsBackupPassesAuditAlone(t *testing.T) {
 	p, _ := newStandard(t)
 	p.expectLetter("b", 1, 11)
 
@@ -125,7 +125,7 @@ func TestPilotVersionCanBeRolledOutAndWithdrawn(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAMembersFileCannotContradictTheStandard(t *testing.T) {
+func TestWardFileCannotOverrideSettingsDefinedByProvinceConfig(t *testing.T) {
 	p, _ := newStandard(t)
 	const annex = "  annex: {title: Annex, officers: {em: [boss]}}\n"
 	for _, ward := range []string{followingWard("a"), followingWard("new")} {
@@ -146,7 +146,7 @@ func TestAMembersFileCannotContradictTheStandard(t *testing.T) {
 	}
 }
 
-func TestOnlyDepartmentsRunAProcedureOfTheProvince(t *testing.T) {
+func TestProvinceLevelProcedureRunsInDepartmentsButNotInWards(t *testing.T) {
 	p, _ := newStandard(t)
 	for _, name := range []string{"land", "tax"} {
 		p.Load(edited(followingWard(name), "head:", "title: Desk, level: province, head:") + "roles: {desk: desk, boss: desk}\n")
@@ -162,7 +162,7 @@ func TestOnlyDepartmentsRunAProcedureOfTheProvince(t *testing.T) {
 	p.expect("a1 b1")
 }
 
-func TestStandardMustBindEveryRoleButRoleMayBeVacant(t *testing.T) {
+func TestProvinceConfigMustMapEveryProcedureRoleToUnitEvenIfUnstaffed(t *testing.T) {
 	p, _ := newStandard(t)
 	adoption := admin.Adoption{Files: []source.File{letterFile(4, "chair")}}
 	doc, err := admin.For(p.Client).Adopt(t.Context(), adoption)
@@ -180,7 +180,7 @@ func TestStandardMustBindEveryRoleButRoleMayBeVacant(t *testing.T) {
 	}
 }
 
-func TestOfficersAndCasesFollowAStandardUnitToItsSuccessor(t *testing.T) {
+func TestOfficersAndCasesMoveToSuccessorWhenProvinceConfigReplacesUnit(t *testing.T) {
 	p, _ := newStandard(t)
 	p.file("a")
 	p.Load(edited(standardOwner, "desk: {title: Desk,", "centre: {title: Centre, succeeds: [desk],", ": desk", ": centre"))
@@ -193,7 +193,7 @@ func TestOfficersAndCasesFollowAStandardUnitToItsSuccessor(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestASchedulesStartAndEndNeedNoBackgroundWork(t *testing.T) {
+func TestScheduledAdoptionAndWithdrawalTakeEffectWithoutBackgroundJob(t *testing.T) {
 	p, db := newStandard(t)
 	other := nodeOn(t, db)
 	other.expectLetter("a", 1, 11)
@@ -208,7 +208,7 @@ func TestASchedulesStartAndEndNeedNoBackgroundWork(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestDelayedCopyOfStandardKeepsProvincesDatesAndAuthors(t *testing.T) {
+func TestWardCatchingUpOnProvinceConfigKeepsOriginalChangeDatesAndAuthors(t *testing.T) {
 	p, db := newStandard(t)
 	p.file("b")
 	van := admin.For(p.AsOfficer("province", "van"))
@@ -242,7 +242,7 @@ func TestDelayedCopyOfStandardKeepsProvincesDatesAndAuthors(t *testing.T) {
 	p.MustBackUp(backup.Options{District: "b"}).CheckAudit()
 }
 
-func TestTransferToLaggingWardUsesProvincesOfficeHours(t *testing.T) {
+func TestCaseTransferredToOutOfSyncWardGetsDueDateFromProvincesCurrentHours(t *testing.T) {
 	p, db := newStandard(t)
 	db.Inject(storetest.Fault{District: "b"})
 	p.Load(standardOwner + threeDayWeek)
@@ -283,7 +283,7 @@ states:
   done: {title: Done, outcome: done}
 `
 
-func TestAChildInAWardThatWasDownGetsTheVersionOfTheStandard(t *testing.T) {
+func TestChildCaseInWardBackFromOutageUsesProvincesCurrentProcedureVersion(t *testing.T) {
 	p, db := newStandard(t)
 	for _, version := range []int{4, 5} {
 		file := letterFile(version, "boss")
@@ -314,7 +314,7 @@ func TestAChildInAWardThatWasDownGetsTheVersionOfTheStandard(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAWardKeepsItsOwnPastHoursWhenTheProvincesChange(t *testing.T) {
+func TestChangingProvinceOfficeHoursKeepsWardsOwnPastOfficeHours(t *testing.T) {
 	p, _ := newStandard(t)
 	p.Load(followingWard("a") + threeDayWeek)
 	p.skipTo(7)
@@ -343,7 +343,7 @@ func TestMembersGetAdoptedCalendarAndKeepOwnDaysOff(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAnInterruptedRolloutFinishesByItself(t *testing.T) {
+func TestBackgroundJobCompletesInterruptedProcedureRollout(t *testing.T) {
 	for call := 2; call <= 4; call++ { // the first call changes the standard
 		p, db := newStandard(t)
 		db.Inject(storetest.Fault{Op: "Append", Call: call, Persistent: true})
@@ -359,7 +359,7 @@ func TestAnInterruptedRolloutFinishesByItself(t *testing.T) {
 	}
 }
 
-func TestNodesThatReconcileAtOnceWriteOneCopy(t *testing.T) {
+func TestNodesSyncingProvinceConfigAtOnceWriteOnlyOneCopyToWard(t *testing.T) {
 	p, db := newStandard(t)
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(1)})
 	p.sleepUntil(1)
@@ -375,7 +375,7 @@ func TestNodesThatReconcileAtOnceWriteOneCopy(t *testing.T) {
 	}
 }
 
-func TestAWardWorksWhileItsProvinceHangs(t *testing.T) {
+func TestWardOpensCasesPromptlyWhileProvinceStorageHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p, db := newStandard(t)
 		db.Inject(storetest.Fault{District: "province", Hang: true})
@@ -389,7 +389,7 @@ func TestAWardWorksWhileItsProvinceHangs(t *testing.T) {
 	})
 }
 
-func TestOnlyOpeningCaseReadsProvincesStandard(t *testing.T) {
+func TestProvinceConfigIsReadWhenOpeningCaseButNotOnTransitions(t *testing.T) {
 	p, db := newStandard(t)
 	p.Load(commune("lone"))
 	other := nodeOn(t, db)

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-func TestTitlesComeFromConfigLog(t *testing.T) {
+func TestDistrictTitleIsReadFromConfigLogWhenMetadataIsMissing(t *testing.T) {
 	ctx := t.Context()
 	c := VirtualCity(t)
 	c.Load(editedFile(c, func(f *organisation.File) { f.Title = i18n.Verbatim("Honest") }))

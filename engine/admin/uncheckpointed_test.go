@@ -101,7 +101,7 @@ func TestCancelledScheduledFileCannotBeReinserted(t *testing.T) {
 	}
 }
 
-func TestScheduledMergerIsCommittedToInContinuedDistrictsLog(t *testing.T) {
+func TestTamperedScheduledMergerIsNotAppliedAndFailsAudit(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("1")
 	item := scheduleItem(c, Replaced(Ward, "district: ward", "district: town\ncontinues: [ward]"))
@@ -150,7 +150,7 @@ func TestScheduledMergerAppliesOnlyIfConfigLogCommitsToIt(t *testing.T) {
 	}
 }
 
-func TestAForgedNameDoesNotReachTheDistrictFile(t *testing.T) {
+func TestDistrictFileExportFailsOnTamperedOfficerLoginUntilReloaded(t *testing.T) {
 	c := VirtualCity(t)
 	honest := Replaced(Ward, "binh: [desk]", "binh: {name: Bình, login: binh@ward, roles: [desk]}")
 	c.Load(honest)

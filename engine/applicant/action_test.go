@@ -39,7 +39,7 @@ func TestSupplementMustBeComplete(t *testing.T) {
 	})
 }
 
-func TestAskListsOnlyActionsOfItsState(t *testing.T) {
+func TestRequestToApplicantListsItsAnswersApartFromOtherActions(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		others := func(ofLogin ...string) []string {
 			if v.isReceipt { // it cannot withdraw, under any name
@@ -121,7 +121,7 @@ func TestAnswerAfterWaitHasLapsedIsConflict(t *testing.T) {
 	})
 }
 
-func TestApplicantAnswersChildCases(t *testing.T) {
+func TestApplicantSeesAndAnswersRequestsFromChildCases(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("consult", nil)
@@ -159,7 +159,7 @@ func TestApplicantAnswersChildCases(t *testing.T) {
 	})
 }
 
-func TestReplacedChildAsksNothing(t *testing.T) {
+func TestReplacedChildCaseNoLongerShowsOrAcceptsApplicantActions(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("consult", nil)
@@ -191,7 +191,7 @@ func TestRequestToAnotherOfficeIsHiddenFromApplicant(t *testing.T) {
 	})
 }
 
-func TestUnreachableChildMarksCaseIncomplete(t *testing.T) {
+func TestCaseViewIsFlaggedIncompleteWhenChildCasesDistrictIsDown(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("consult", nil)
@@ -230,7 +230,7 @@ func TestUploadChecksFileTypeAndOwner(t *testing.T) {
 	})
 }
 
-func TestRefusalNamesNobodyOfTheOffice(t *testing.T) {
+func TestErrorForOfficerOnlyInputRevealsNoOfficerNameToApplicant(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("query", nil)
@@ -257,7 +257,7 @@ func TestRefusedUploadTakesNoSpace(t *testing.T) {
 }
 
 // A form can be checked by sending it with a key that nothing takes, as the public pages do.
-func TestRefusedInputConsumesNoQuotaIDOrUpload(t *testing.T) {
+func TestInvalidInputUsesUpNoDailyQuotaIdempotencyKeyOrUpload(t *testing.T) {
 	w := newWorld(t)
 	ann := w.login("ann")
 	application := w.application(ann, "town")
@@ -313,7 +313,7 @@ func TestConfidentialChildIsHiddenFromApplicant(t *testing.T) {
 	})
 }
 
-func TestChildsAskIsShownBeforeChildIsStored(t *testing.T) {
+func TestApplicantCanAnswerChildCaseBeforeOtherDistrictHasStoredIt(t *testing.T) {
 	revise := func(w *world) { w.revise("county", "survey", "by: parent, to: study", "by: parent, to: confirm") }
 	forBothAfter(t, revise, func(v *visitor) {
 		v.accept()

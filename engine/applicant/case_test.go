@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestStatusFollowsTheCase(t *testing.T) {
+func TestApplicantSeesStatusAndLatenessChangeAsCaseProgresses(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		seen := v.seen()
 		v.want("a new case", []any{seen.Status, seen.District, seen.Title, seen.ResultBy, day(seen.Promised)},
@@ -79,7 +79,7 @@ func TestRefusedCaseShowsReason(t *testing.T) {
 	})
 }
 
-func TestPaymentIsAnAskWithoutAction(t *testing.T) {
+func TestFeeDueShowsAmountButOffersApplicantNoAction(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("charge", input{"fee_due": 1200})
@@ -95,7 +95,7 @@ func TestPaymentIsAnAskWithoutAction(t *testing.T) {
 	})
 }
 
-func TestResponsesHaveExactlyTheirFields(t *testing.T) {
+func TestApplicantResponsesContainExactlyExpectedJSONFields(t *testing.T) {
 	w := newWorld(t)
 	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
@@ -145,7 +145,7 @@ func TestCaseIsShownInClientLanguageButPrescribedSlipsInVietnamese(t *testing.T)
 	w.want("in Vietnamese", v.seen().Asks[0].Title, "Bổ sung giấy tờ còn thiếu")
 }
 
-func TestListSendsNoMoreStatementsForMoreCases(t *testing.T) {
+func TestCaseListQueryCountDoesNotGrowWithNumberOfCases(t *testing.T) {
 	statements := func(cases int) []string {
 		w := newWorld(t)
 		for i := range cases {
@@ -188,7 +188,7 @@ func TestListSendsNoMoreStatementsForMoreCases(t *testing.T) {
 }
 
 // The other tests search every response for the marker. This test shows that the search does find a leaked marker.
-func TestLeakCheckFindsPlantedLeaks(t *testing.T) {
+func TestLeakCheckHelperDetectsInternalDataInResponses(t *testing.T) {
 	w := newWorld(t)
 	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()

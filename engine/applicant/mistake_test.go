@@ -54,7 +54,7 @@ func TestUnreadableUploadCanBeRequestedAgain(t *testing.T) {
 	})
 }
 
-func TestWaitAfterRepeatedRequestIsAttestedByOffice(t *testing.T) {
+func TestDelayFromSecondDocumentRequestIsConfirmedByOfficeNotApplicant(t *testing.T) {
 	w := newWorld(t)
 	askingOnce(w)
 	v := w.file(w.application(w.login("ann"), "town"), false)

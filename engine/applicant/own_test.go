@@ -79,7 +79,7 @@ func TestStrangersCannotFindApplicantsCase(t *testing.T) {
 	w.ok(errOf(w.holder(v.number).client.Case(ctx, "order-1")))
 }
 
-func TestLoginOwnsOnlyWhatItsServiceOpened(t *testing.T) {
+func TestApplicantLoginGivesAccessOnlyToCasesFiledThroughItsPortal(t *testing.T) {
 	w := newWorld(t)
 	opening := engine.Opening{Procedure: "copy", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
 	atDesk, err := w.city.Operator().InDistrict("town").OpenCase(t.Context(), opening)
@@ -171,7 +171,7 @@ func TestCaseStaysAccessibleAfterDistrictMerger(t *testing.T) {
 	})
 }
 
-func TestActionAndPaperLostInRestoreAreRejected(t *testing.T) {
+func TestActionAndDocumentIDsCreatedAfterBackupAreRejectedAfterRestore(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		copied := memory.New(memory.Config{Virtual: true})
@@ -220,7 +220,7 @@ func TestCaseListIsNotTruncated(t *testing.T) {
 	w.want("her list", w.numbers(v.client), []string{v.number})
 }
 
-func TestKeyIsNotAcceptedAsReceiptNumber(t *testing.T) {
+func TestReceiptLookupRejectsCaseKeyInPlaceOfCaseNumber(t *testing.T) {
 	w := newWorld(t)
 	application := w.application(w.login("ann"), "town")
 	application.Key = "order-1"

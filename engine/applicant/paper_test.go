@@ -78,7 +78,7 @@ func TestReopeningReissueOrErasureRemovesResultPaper(t *testing.T) {
 	}
 }
 
-func TestAMissingFileIsLogged(t *testing.T) {
+func TestDownloadOfMissingResultFileReturnsNotFoundAndIsLogged(t *testing.T) {
 	w := newWorld(t)
 	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
@@ -92,7 +92,7 @@ func TestAMissingFileIsLogged(t *testing.T) {
 	w.want("the operator is told", strings.Contains(w.log.String(), "the file of a document is missing"), true)
 }
 
-func TestAReissueEndsARefusalAndAnApology(t *testing.T) {
+func TestReissuingResultClearsRefusalAndApologyFromStatusMessage(t *testing.T) {
 	w := newWorld(t)
 	turnDown := "      turn_down: {title: Turn down, needs: [reason], issues: refusal, to: collect}\n"
 	w.revise("town", "licence", "      give_now:", turnDown+"      give_now:")
@@ -112,7 +112,7 @@ func TestAReissueEndsARefusalAndAnApology(t *testing.T) {
 	v.wantSaid("To get the result by post")
 }
 
-func TestAReissueAfterTheHandOverAdvisesReopening(t *testing.T) {
+func TestReissuingDeliveredResultFailsWithAdviceToReopenCase(t *testing.T) {
 	w := newWorld(t)
 	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.accept()
@@ -139,7 +139,7 @@ func TestReceiptSaysHowTheResultIsDelivered(t *testing.T) {
 	})
 }
 
-func TestOnlyIssuedFilesArePapers(t *testing.T) {
+func TestApplicantSeesIssuedFilesButNotInternalDrafts(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("show", input{"draft": v.pdf("first")})

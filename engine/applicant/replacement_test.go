@@ -22,7 +22,7 @@ func (withoutFollowers) Followers(context.Context, string, uuid.UUID) ([]uuid.UU
 	return nil, nil
 }
 
-func TestOnlyOneOfTwoSimultaneousReplacementsGetsTheReceipt(t *testing.T) {
+func TestOriginalReceiptOpensOnlyFirstOfTwoConcurrentReplacementCases(t *testing.T) {
 	j := newJourney(t)
 	j.ok(j.transferTo("village")) // the successor has no key that would make its replacements collide
 	opening := engine.Opening{Procedure: "licence", Follows: j.current}
@@ -46,7 +46,7 @@ func TestOnlyOneOfTwoSimultaneousReplacementsGetsTheReceipt(t *testing.T) {
 	j.city.CheckAudit()
 }
 
-func TestAReplacementMustFollowTheLastVoidedCase(t *testing.T) {
+func TestReplacementCaseIsRefusedUnlessItLinksToLatestVoidedCase(t *testing.T) {
 	j := newJourney(t)
 	j.ok(j.transferTo("village")) // the successor has no key that would make its replacements collide
 	opening := engine.Opening{Procedure: "licence", Follows: j.current}

@@ -36,7 +36,7 @@ func fileInWard(t *testing.T, procedure string, answers input, documents ...stri
 	return w.file(applicant.Application{District: "ward", Procedure: procedure, Input: answers}, false)
 }
 
-func TestBundlePassesOnEveryResultAndRefusal(t *testing.T) {
+func TestApplicantOfBundledProcedureGetsResultOrRefusalOfEveryPart(t *testing.T) {
 	answers := input{"requester": "Ann", "child_name": "Bo", "wants_identity_card": true, "result_by": "online"}
 	v := fileInWard(t, "birth-bundle", answers, "declaration", "birth_notice")
 	v.office("accept", nil)
@@ -96,7 +96,7 @@ func TestRefusalMessageSaysRefusedAndExplainsRemedy(t *testing.T) {
 	}
 }
 
-func TestAnApplicantIsSuggestedOnlyTheirOwnKeys(t *testing.T) {
+func TestMisspelledInputSuggestsOnlyFieldsThatApplicantMayFill(t *testing.T) {
 	w := newWorld(t)
 	w.city.Load(ward)
 	w.wait(time.Minute)
@@ -109,7 +109,7 @@ func TestAnApplicantIsSuggestedOnlyTheirOwnKeys(t *testing.T) {
 	w.want("the suggestions", strings.Count(err.Error(), "nearest"), 1)
 }
 
-func TestExampleSaysHowToPayAndAcknowledgesThePayment(t *testing.T) {
+func TestArchiveSearchShowsPaymentInstructionsAndThenFeeReceipt(t *testing.T) {
 	v := fileInWard(t, "archive-search", input{"subject": "The mill"})
 	v.office("charge", input{"fee_due": 15, "reason": "Pay at the till", "invoice": v.pdf("invoice")})
 	v.want("how to pay", v.seen().Asks[0].Reason, "Pay at the till")
@@ -121,7 +121,7 @@ func TestExampleSaysHowToPayAndAcknowledgesThePayment(t *testing.T) {
 	v.want("withdrawals after it", len(v.seen().Actions), 0)
 }
 
-func TestReasonOfAnEndingWithoutANoticeIsInternal(t *testing.T) {
+func TestClosingReasonIsHiddenFromApplicantIfNoNoticeIsIssued(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("grant", input{"signed": v.pdf("licence")})
@@ -174,7 +174,7 @@ func TestRefusalIsNeverCalledAResult(t *testing.T) {
 	v.office("give_refusal", nil)
 }
 
-func TestOnlineResultWithoutAFileIsAtTheDesk(t *testing.T) {
+func TestApplicantIsReferredToDeskWhenOnlineResultFileWasErased(t *testing.T) {
 	v := acceptedBirth(t, "online")
 	v.office("submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})
 	v.do(v.action("confirmed"), nil)

@@ -71,7 +71,7 @@ func TestSupplementBringsNoErasedFileBack(t *testing.T) {
 	v.want("the pages", v.pagesOfPlan(), "[new]")
 }
 
-func TestSupplementToAFullDocumentComesOnPaper(t *testing.T) {
+func TestDocumentAtMaxFilesRejectsUploadButAcceptsPaperSupplement(t *testing.T) {
 	v := askedForPlanAgain(t, record.MaxFiles)
 	_, err := v.try(v.action("supplied"), input{"plan": v.scan(v.client)})
 	v.want("one file too many", badFields(err), "[plan:invalid]")

@@ -99,7 +99,7 @@ func TestStoreAuditToleratesConcurrentWrites(t *testing.T) {
 	}
 }
 
-func TestAnAuditNamesWhatIsMissing(t *testing.T) {
+func TestAuditReportsCaseEntryAndFieldOfUnrecordedErasure(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	first, err := audit.Replay(t.Context(), c.Store, audit.Options{})

@@ -110,7 +110,7 @@ func TestAnOutageDelaysAnAuditAndAPanicFailsIt(t *testing.T) {
 	wantJob(t, c.Client, audit.AuditFailed, 0, 2)
 }
 
-func TestANewEpochDiscardsTheStoredAudit(t *testing.T) {
+func TestDeclaringDatabaseRestoreDiscardsStoredAuditResult(t *testing.T) {
 	c := requestedAudit(t)
 	Must(t, c.RunOnce(t.Context()))
 	wantJob(t, c.Client, audit.AuditDone, 2, 2)

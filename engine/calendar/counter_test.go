@@ -100,7 +100,7 @@ func TestCounterHoursFollowSeasonsAndClosures(t *testing.T) {
 	}
 }
 
-func TestTheBaseCalendarDecidesWhichDaysCount(t *testing.T) {
+func TestDistrictHoursDoNotChangeWhichDaysCountAsWorkingDays(t *testing.T) {
 	for _, x := range []struct {
 		base []string
 		due  string
@@ -150,7 +150,7 @@ func TestAClosedWeekendHasNoCounterHours(t *testing.T) {
 	}
 }
 
-func TestAProofExplainsCounterHours(t *testing.T) {
+func TestDueDateExplanationSaysDeskOnlyHoursDoNotCount(t *testing.T) {
 	c := withOverrides(t, shipped(t, "weekdays"), calendar.Overrides{Sessions: sessions(t, "sat 08:00-12:00")})
 	for _, words := range []string{"2 working days", "16 working hours"} {
 		p, err := c.Proof(calendar.Question{Limit: limit(t, words), Start: at("2026-03-06T09:00")})

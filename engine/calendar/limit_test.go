@@ -92,7 +92,7 @@ func TestLimitTextIsReadableInBothLanguages(t *testing.T) {
 	}
 }
 
-func TestEachUnitMapsToItsKind(t *testing.T) {
+func TestUnitKindReturnsCountingMethodOfEachTimeUnit(t *testing.T) {
 	want := map[calendar.Unit]calendar.Kind{
 		calendar.SameDay: calendar.OpenDays, calendar.WorkingDay: calendar.OpenDays, calendar.WorkingMinute: calendar.OpenMinutes,
 		calendar.Day: calendar.Dates, calendar.Month: calendar.Months, calendar.Minute: calendar.Elapsed, 0: 0, 99: 0,

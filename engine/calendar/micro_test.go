@@ -150,7 +150,7 @@ func TestOpenDaysEqualsOracle(t *testing.T) {
 }
 
 // The working time of two adjacent periods adds up to that of the whole.
-func TestBetweenAddsUp(t *testing.T) {
+func TestWorkingTimeOfAdjacentIntervalsSumsToWhole(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c := must(t, d)

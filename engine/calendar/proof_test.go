@@ -15,7 +15,7 @@ import (
 
 // A proof counts the same days or minutes as the answer, on the dates that the oracle
 // names.
-func TestProofAddsUp(t *testing.T) {
+func TestDueDateExplanationCountsSameDaysAndMinutesAsCalculation(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c, o := must(t, d), newOracle(d)
@@ -134,7 +134,7 @@ Tổng thời gian kể cả tạm dừng: 10 ngày làm việc, 86:00 giờ là
 	}
 }
 
-func TestProofShowsRunsAndMovedDueDates(t *testing.T) {
+func TestDueDateExplanationShowsRestartsAndMovesPastDaysOff(t *testing.T) {
 	c := shipped(t, "weekdays")
 	for _, x := range []struct {
 		row  row
@@ -178,7 +178,7 @@ func TestProofShowsRunsAndMovedDueDates(t *testing.T) {
 	}
 }
 
-func TestProofSaysProvisional(t *testing.T) {
+func TestDueDateIsProvisionalIfItDependsOnUnconfirmedCalendarDays(t *testing.T) {
 	c := shipped(t, "vietnam")
 	for _, x := range []struct {
 		limit, start string

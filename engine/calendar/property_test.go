@@ -130,7 +130,7 @@ func TestDueAcceptsTimerThatStartsPaused(t *testing.T) {
 
 // A timer that is paused before its first day looks up no date, so it may start before or after the dates that the
 // calendar covers.
-func TestAPausedCountNeedsNoCalendar(t *testing.T) {
+func TestTimerPausedAtStartOutsideCalendarRangeGivesNoDueDateAndNoError(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		for _, date := range []int{int(d.From) - 2, int(d.To) + 1} {

@@ -111,7 +111,7 @@ func firstDisagreement(c *calendar.Calendar, zone *time.Location, rollForward bo
 }
 
 // Lord Howe changes by half an hour. The clocks of the last three change at midnight, or to it.
-func TestDuesFollowTheZoneDatabase(t *testing.T) {
+func TestDueDatesAroundDaylightSavingChangesMatchTimeZoneDatabase(t *testing.T) {
 	for _, name := range []string{"Europe/London", "Australia/Sydney", "Australia/Lord_Howe", "America/Santiago", "America/Havana", "America/Nuuk"} {
 		zone, err := time.LoadLocation(name)
 		if err != nil {

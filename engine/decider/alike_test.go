@@ -165,9 +165,9 @@ func (h *history) compared(r *rapid.T, tb testing.TB, other *world, steps *int) 
 	return ""
 }
 
-// TestEveryDistrictRunsAProcedureAlike is law 6: whatever offices, people and closures a
+// TestSameCommandsProduceEquivalentJournalsInDifferentDistricts is law 6: whatever offices, people and closures a
 // district has, the same commands make the same entries, up to names and instants.
-func TestEveryDistrictRunsAProcedureAlike(t *testing.T) {
+func TestSameCommandsProduceEquivalentJournalsInDifferentDistricts(t *testing.T) {
 	steps, districts := 0, map[*procedure.Machine]func() *world{}
 	onTheCatalogue(t, func(r *rapid.T, h *history) {
 		if districts[h.m] == nil {

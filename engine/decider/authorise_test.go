@@ -68,7 +68,7 @@ func TestClaimReleaseAndAssignChangeAssigneeOnlyIfAuthorised(t *testing.T) {
 	}
 }
 
-func TestForwardAndHandBackStayInOneStateVisit(t *testing.T) {
+func TestForwardingCaseBetweenUnitsKeepsItsStateAndStepDueDate(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 09:20", "hoa claim")
 	w.refused(t, "2026-03-02 09:30", "hoa forward unit=leaders reason=x", casefile.CodeNameTheUnit)
@@ -103,7 +103,7 @@ func TestUnitMustBeChosenOnceWhenSeveralHaveRole(t *testing.T) {
 	}
 }
 
-func TestAnOfficerActsForTheApplicantWhereListed(t *testing.T) {
+func TestOfficerMayActOnBehalfOfApplicantOnlyWhereProcedureAllows(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.refused(t, "2026-03-02 10:00", "han withdraw for=applicant", casefile.CodeNotYours)
 	w.refused(t, "2026-03-02 10:00", "han note reason=x for=applicant", casefile.CodeNotYours)

@@ -51,7 +51,7 @@ func TestUnauthorisedOrInvalidRulingIsRefused(t *testing.T) {
 }
 
 // A take-back cancels all entries since the transition, so it is not allowed after a ruling.
-func TestARulingIsNoWorkAndCannotBeTakenBack(t *testing.T) {
+func TestManagersRulingKeepsAssigneeAndBlocksUndoOfEarlierAction(t *testing.T) {
 	w := newWorld(t, "permit")
 	w.do(t, "2026-03-02 09:00", "dao open application owner_name=An floors=9 unit=north")
 	w.do(t, "2026-03-02 11:00", "hoa forward unit=desk reason=x")

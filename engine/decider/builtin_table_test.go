@@ -105,7 +105,7 @@ func TestOptionDoesNotAliasBuiltinTable(t *testing.T) {
 }
 
 // A transition that only the parent case may take has neither an option nor a row in the table of built-in commands.
-func TestFormForParentsTransitionIsRefused(t *testing.T) {
+func TestOfficerGetsNoFormForTransitionReservedForParentCase(t *testing.T) {
 	w := newWorld(t, "opinion")
 	w.c.Parent = journal.CaseRef{Case: "case-0", District: "d1"}
 	w.do(t, "2026-03-02 09:00", "parent open question")

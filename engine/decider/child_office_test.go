@@ -166,7 +166,7 @@ func TestOfficeThatOwnsStateTriggersItsTransition(t *testing.T) {
 	w.expectSameAgain(t)
 }
 
-func TestTheLoopPolicyCountsTheReturnsOfAnOfficeButRefusesNone(t *testing.T) {
+func TestRepeatedReturnsByExternalOfficeAreCountedButNeverRefused(t *testing.T) {
 	for _, place := range []string{"hill", procedure.OtherDistrict} {
 		w := atOffice(t, boundary, place)
 		for n, hour := range []string{"09", "10", "11"} {
@@ -190,7 +190,7 @@ func TestTheLoopPolicyCountsTheReturnsOfAnOfficeButRefusesNone(t *testing.T) {
 	}
 }
 
-func TestTheDeskActsForAnOfficeWithoutARequest(t *testing.T) {
+func TestDeskRecordsExternalOfficesStepWhenNoRequestToItIsOpen(t *testing.T) {
 	declined := atOffice(t, boundary, "hill")
 	declined.hearDecline(t, "2026-03-02 09:00")
 
@@ -208,7 +208,7 @@ func TestTheDeskActsForAnOfficeWithoutARequest(t *testing.T) {
 	}
 }
 
-func TestLeavingAnOfficeRecallsItsRequest(t *testing.T) {
+func TestFetchingCaseBackFromExternalOfficeRecallsRequestToIt(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	office := w.openLastRequest(t)
 
@@ -227,7 +227,7 @@ func TestLeavingAnOfficeRecallsItsRequest(t *testing.T) {
 	}
 }
 
-func TestAnotherPlaceReplacesTheRequest(t *testing.T) {
+func TestCorrectingPlaceRecallsRequestAndSendsNewOneToNewDistrict(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	first := w.c.OpenStepsRequest().ID
 
@@ -247,7 +247,7 @@ func TestAnotherPlaceReplacesTheRequest(t *testing.T) {
 }
 
 // The world reuses one buffer for all decisions, as the engine and an audit do.
-func TestARefusedUnitDoesNotAffectTheNextDecision(t *testing.T) {
+func TestCommandRefusedForBadUnitLeavesNothingInReusedDecisionBuffer(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	w.refused(t, "2026-03-02 09:10", "le fetch unit.measure=north", casefile.CodeNameTheUnit)
 
@@ -257,7 +257,7 @@ func TestARefusedUnitDoesNotAffectTheNextDecision(t *testing.T) {
 	}
 }
 
-func TestAReplacedRequestDoesNotCountAgainAtAnotherPlace(t *testing.T) {
+func TestSupersededRequestDoesNotBlockDeskAfterPlaceIsCorrected(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	again := w.cmd("dao " + journal.EventRequestAsk + " reason=lost")
 	again.Request.Name = "measure"
@@ -273,7 +273,7 @@ func TestAReplacedRequestDoesNotCountAgainAtAnotherPlace(t *testing.T) {
 	w.do(t, "2026-03-02 10:00", "dao measured")
 }
 
-func TestAnOfficesCopyDoesNotUndoACorrection(t *testing.T) {
+func TestStaleValueInOfficesAnswerDoesNotOverwriteCorrectedField(t *testing.T) {
 	w := atOffice(t, strings.Replace(boundary, `needs: [reason, "sketch?"]`, `needs: [reason, "place?"]`, 1), "hill")
 	office := w.openLastRequest(t)
 	office.do(t, "2026-03-02 09:20", "han give_back reason=no")
@@ -291,7 +291,7 @@ func TestAnOfficesCopyDoesNotUndoACorrection(t *testing.T) {
 	}
 }
 
-func TestSendingACaseAgainRecallsAReopenedRequest(t *testing.T) {
+func TestResendingCaseToOfficeRecallsEarlierRequestThatOfficeReopened(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	office := w.openLastRequest(t)
 	office.do(t, "2026-03-02 09:20", "han give_back reason=no")
@@ -313,7 +313,7 @@ func (w *world) reopenedBy(tb testing.TB, when string, office *world) {
 	}
 }
 
-func TestAnotherPlaceRecallsAReopenedRequestOfAnEarlierVisit(t *testing.T) {
+func TestCorrectingPlaceRecallsEarlierRequestThatOfficeReopened(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	correctPlace := func(when, place string) {
 		w.do(t, when, "duc "+journal.EventCorrect+" reason=slip place="+place)
@@ -337,7 +337,7 @@ func TestAnotherPlaceRecallsAReopenedRequestOfAnEarlierVisit(t *testing.T) {
 	}
 }
 
-func TestAWaitDoesNotAwaitStepsThatWereReopened(t *testing.T) {
+func TestCaseWaitingForOpinionsIgnoresReopenedRequestForEarlierSteps(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	office := w.openLastRequest(t)
 	office.do(t, "2026-03-02 10:00", "han survey")
@@ -353,7 +353,7 @@ func TestAWaitDoesNotAwaitStepsThatWereReopened(t *testing.T) {
 	w.expectSameAgain(t)
 }
 
-func TestTheAskedUnitHoldsTheStepsForWhichItHasTheRole(t *testing.T) {
+func TestDelegatedStepGoesToRequestedUnitOnlyIfItHasRequiredRole(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	office, opening := w.lastRequest(t)
 	office.c.AskedUnit = "south"
@@ -379,7 +379,7 @@ func TestADistrictWithoutAUnitForALaterStepRefusesTheRequest(t *testing.T) {
 	}
 }
 
-func TestOpinionThatNoDistrictAcceptsOpensAtDesk(t *testing.T) {
+func TestOpinionRequestThatNoDistrictAcceptsIsAssignedToOwnDesk(t *testing.T) {
 	// Two working days from Monday end on Wednesday.
 	for why, wantState := range map[journal.DeskReason]string{journal.OfficeUnbound: "silent", journal.OfficeDeclined: "asked"} {
 		w := atOffice(t, boundary, procedure.OtherDistrict)

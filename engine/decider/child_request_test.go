@@ -186,7 +186,7 @@ func (w *world) askNorth(t *testing.T, when, officer, answer string) {
 	w.hear(t, when, north)
 }
 
-func TestAChosenOfficeIsAwaitedAndItsObjectionStandsUntilItAgrees(t *testing.T) {
+func TestAdHocConsultedOfficeBlocksApprovalUntilItAgrees(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.manage(t, "2026-03-02 10:00", "duc request.ask north", "")
 	north := w.newestRequest(t)
@@ -206,7 +206,7 @@ func TestAChosenOfficeIsAwaitedAndItsObjectionStandsUntilItAgrees(t *testing.T) 
 	w.do(t, "2026-03-04 10:00", "lam allow")
 }
 
-func TestAChosenOfficeThatObjectedIsOfferedAgain(t *testing.T) {
+func TestConsultationFormStillListsAdHocOfficeThatObjected(t *testing.T) {
 	w, _ := askingSafety(t)
 	w.manage(t, "2026-03-02 10:00", "duc request.ask elsewhere:board", "")
 	end := &ChildEnd{Case: w.c.Children[1].ID, State: "objected", Outcome: procedure.Refused, At: w.c.At}
@@ -231,7 +231,7 @@ func TestAnswerOfChosenOfficeTriggersNoTransition(t *testing.T) {
 	}
 }
 
-func TestChosenOfficeAttestsNothing(t *testing.T) {
+func TestAnswerToAdHocConsultationCountsAsAttestedByAskingOffice(t *testing.T) {
 	w, _ := askingSafety(t)
 	w.manage(t, "2026-03-02 10:00", "duc request.ask elsewhere:board", "")
 	if got := w.c.AttesterOfAnswer(&w.c.Children[1]); got != journal.AttestedByOffice {
@@ -239,7 +239,7 @@ func TestChosenOfficeAttestsNothing(t *testing.T) {
 	}
 }
 
-func TestAdviceOfEdition5NeitherHoldsUpNorPreventsTheResult(t *testing.T) {
+func TestAdHocOpinionUnderRulesEdition5NeitherDelaysNorBlocksApproval(t *testing.T) {
 	w, safety := askingSafety(t)
 	cmd := w.cmd("duc request.ask reason=so")
 	cmd.Request = journal.RequestChange{Name: "north", Due: w.cal.DateOf(at("2026-03-04 09:00"))}
@@ -314,7 +314,7 @@ func TestSuspensionDeliveredAfterItsResumptionIsIgnored(t *testing.T) {
 	w.isIn(t, "consult", 2)
 }
 
-func TestSilenceConcurrentWithSuspensionCountsAsRecall(t *testing.T) {
+func TestOfficeIsAskedAgainIfRequestTimesOutBeforeSuspensionArrives(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.do(t, "2026-03-06 16:00", "duc halt reason=court")
 	w.deliver(t, "2026-03-09 08:00", 1, safety)
@@ -326,7 +326,7 @@ func TestSilenceConcurrentWithSuspensionCountsAsRecall(t *testing.T) {
 	w.newestRequest(t).due(t, "answer", "2026-03-16 17:00")
 }
 
-func TestSilenceOfReopenedRequestUnawareOfSuspensionCountsAsRecall(t *testing.T) {
+func TestOfficeIsAskedAgainIfReopenedRequestTimesOutDuringSuspension(t *testing.T) {
 	for silentAt, wantChildren := range map[string]int{"2026-03-06 17:00": 3, "2026-03-10 10:00": 2} {
 		w, safety := askingSafety(t)
 		w.manage(t, "2026-03-02 10:00", "duc request.ask power", "") // keeps the case waiting
@@ -350,7 +350,7 @@ func TestSilenceOfReopenedRequestUnawareOfSuspensionCountsAsRecall(t *testing.T)
 	}
 }
 
-func TestARequestThatIsReopenedDuringASuspensionIsSuspended(t *testing.T) {
+func TestRequestReopenedWhileParentCaseIsSuspendedIsSuspendedToo(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.manage(t, "2026-03-02 10:00", "duc request.ask power", "") // keeps the case waiting
 	safety.do(t, "2026-03-03 09:00", "phuc agree")
@@ -381,7 +381,7 @@ func TestARequestThatIsReopenedDuringASuspensionIsSuspended(t *testing.T) {
 	w.isIn(t, "consult", 2)
 }
 
-func TestSilenceConcurrentWithExtensionCountsAsRecall(t *testing.T) {
+func TestOfficeIsAskedAgainIfRequestTimesOutBeforeExtensionArrives(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.manage(t, "2026-03-06 16:00", "duc request.extend safety 2026-03-13", "")
 	w.deliver(t, "2026-03-09 08:00", 1, safety)
@@ -389,7 +389,7 @@ func TestSilenceConcurrentWithExtensionCountsAsRecall(t *testing.T) {
 	w.isIn(t, "consult", 2)
 }
 
-func TestReopenedCaseAsksAgainAfterSilenceCountedAsRecall(t *testing.T) {
+func TestReopenedCaseAsksAgainIfRequestTimedOutBeforeExtensionArrived(t *testing.T) {
 	const drop = "      drop: {title: Thôi | Drop, to: denied}\n"
 	w := newWorld(t, strings.Replace(banner, "      halt:", drop+"      halt:", 1))
 	w.do(t, "2026-03-02 09:00", "duc open lit=false")
@@ -406,7 +406,7 @@ func TestReopenedCaseAsksAgainAfterSilenceCountedAsRecall(t *testing.T) {
 	w.isIn(t, "consult", 2)
 }
 
-func TestAnExtensionKeepsOnlyTheLatenessBeforeIt(t *testing.T) {
+func TestExtendedRequestCountsAsLateOnlyIfExtendedAfterDueDate(t *testing.T) {
 	for granted, wasLate := range map[string]bool{"2026-03-06 16:00": false, "2026-03-09 09:00": true} {
 		w, _ := askingSafety(t)
 		w.manage(t, "2026-03-02 10:00", "duc request.ask power", "")
@@ -424,7 +424,7 @@ func TestAnExtensionKeepsOnlyTheLatenessBeforeIt(t *testing.T) {
 	}
 }
 
-func TestTakingASuspensionBackResumesTheRequests(t *testing.T) {
+func TestUndoingSuspensionResumesRequestsToOtherOffices(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.do(t, "2026-03-03 18:00", "duc halt reason=mistake")
 	w.do(t, "2026-03-03 18:05", "duc take_back")
@@ -443,7 +443,7 @@ func TestASuspendedRequestEndsWhenItIsNoLongerNeeded(t *testing.T) {
 	safety.isIn(t, "recalled", 0)
 }
 
-func TestAVersionMustDeclareTheOpenRequests(t *testing.T) {
+func TestMigrationIsBlockedIfNewVersionLacksRequestThatIsStillOpen(t *testing.T) {
 	w, _ := askingSafety(t)
 	d := env{m: w.m, c: w.c}
 	longer := machine(t, strings.Replace(banner, "30 working days", "31 working days", 1))
@@ -453,7 +453,7 @@ func TestAVersionMustDeclareTheOpenRequests(t *testing.T) {
 	}
 }
 
-func TestSilenceConcurrentWithExtensionIsRecallAfterUndoneSuspension(t *testing.T) {
+func TestOfficeIsAskedAgainIfTimeoutBeatsExtensionAfterUndoneSuspension(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.do(t, "2026-03-03 18:00", "duc halt reason=mistake")
 	w.do(t, "2026-03-03 18:05", "duc take_back")
@@ -466,7 +466,7 @@ func TestSilenceConcurrentWithExtensionIsRecallAfterUndoneSuspension(t *testing.
 	w.isIn(t, "consult", 2)
 }
 
-func TestOnlyAHeadRecallsStepsWhichThenFallToTheDesk(t *testing.T) {
+func TestOnlyManagerCanRecallDelegatedStepsAndDeskThenPerformsThem(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	w.manage(t, "2026-03-02 09:30", "duc request.recall measure", casefile.CodeNotYours)
 	w.manage(t, "2026-03-02 09:30", "head request.recall measure", "")
@@ -474,7 +474,7 @@ func TestOnlyAHeadRecallsStepsWhichThenFallToTheDesk(t *testing.T) {
 	w.expectSameAgain(t)
 }
 
-func TestReplacedStepsDoNotCountAgainWhenTheCaseLeavesTheOffice(t *testing.T) {
+func TestSupersededRequestStillClosesAfterCaseIsFetchedBackFromOffice(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	w.manage(t, "2026-03-02 09:30", "head request.ask measure", "")
 	w.do(t, "2026-03-02 09:40", "le fetch")
@@ -487,7 +487,7 @@ func TestReplacedStepsDoNotCountAgainWhenTheCaseLeavesTheOffice(t *testing.T) {
 	w.expectSameAgain(t)
 }
 
-func TestStepsThatAreAskedOfAnotherDistrictTakeTheCaseThere(t *testing.T) {
+func TestRedirectingDelegatedStepsReassignsCaseToNewDistrict(t *testing.T) {
 	file := district
 	registries := organisation.Binding{Role: "registry", Units: []string{"hill:books", "dale:books"}}
 	file.Roles = append(slices.Clone(file.Roles), registries)
@@ -508,7 +508,7 @@ func TestStepsThatAreAskedOfAnotherDistrictTakeTheCaseThere(t *testing.T) {
 }
 
 // The steps were due at 14:00, with one hour for the last. The extension to the close of that day adds three hours.
-func TestAnExtensionOfStepsGoesToTheCurrentStep(t *testing.T) {
+func TestExtendingDelegatedStepsAddsExtraTimeToCurrentStep(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	office := w.openLastRequest(t)
 	w.manage(t, "2026-03-02 10:00", "head request.extend measure 2026-03-02", "")
@@ -534,7 +534,7 @@ func (w *world) hearChange(t *testing.T, when, event string, seq int64) {
 }
 
 // The steps were due at 14:00. The office ends its first step at 15:00, and only then learns of the extension.
-func TestLateExtensionRetractsExpiryAlthoughOfficeHasMovedOn(t *testing.T) {
+func TestExtensionDeliveredAfterDueDateClearsLatenessOfDelegatedSteps(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	office := w.openLastRequest(t)
 	w.manage(t, "2026-03-02 10:00", "head request.extend measure 2026-03-02", "")
@@ -582,7 +582,7 @@ func (w *world) reopenAnswer(t *testing.T, when string) {
 	w.do(t, when, "head "+journal.EventConfirm)
 }
 
-func TestAnExtensionHoldsAfterAReopeningWheneverItArrives(t *testing.T) {
+func TestRequestKeepsExtensionDeliveredBeforeOrAfterItIsReopened(t *testing.T) {
 	for _, arrivesWhileEnded := range []bool{true, false} {
 		w, safety := askingSafety(t)
 		w.manage(t, "2026-03-03 09:00", "duc request.extend safety 2026-03-13", "")
@@ -605,7 +605,7 @@ func TestAnExtensionHoldsAfterAReopeningWheneverItArrives(t *testing.T) {
 	}
 }
 
-func TestNoticesThatFoundARequestEndedDoNothingWhenRepeated(t *testing.T) {
+func TestReopenedRequestIgnoresRepeatsOfParentNoticesReceivedWhileClosed(t *testing.T) {
 	for _, event := range []string{journal.EventParentSuspended, journal.EventParentResumed, journal.EventParentEnded, journal.EventParentReopened} {
 		_, safety := askingSafety(t)
 		safety.do(t, "2026-03-03 09:00", "phuc agree")
@@ -621,7 +621,7 @@ func TestNoticesThatFoundARequestEndedDoNothingWhenRepeated(t *testing.T) {
 	}
 }
 
-func TestARequestThatHasAnsweredIsStillResumed(t *testing.T) {
+func TestAnsweredRequestIsNotLeftSuspendedAfterParentCaseResumes(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.do(t, "2026-03-03 09:00", "duc halt reason=court")
 	safety.do(t, "2026-03-03 09:10", "phuc agree")
@@ -682,7 +682,7 @@ func TestAskingIsNotOfferedIfThereIsNobodyToAsk(t *testing.T) {
 	}
 }
 
-func TestStepsAreOfferedOnceTheirOfficeIsBound(t *testing.T) {
+func TestFormOffersToDelegateStepsOnlyOnceOfficeIsConfiguredForRole(t *testing.T) {
 	w := atOffice(t, strings.Replace(boundary, "at: place", "at: registry", 1), "hill")
 	if names, _ := w.offersToAsk(t, "2026-03-02 09:10", "head"); slices.Contains(names, "measure") {
 		t.Errorf("before the binding, the choices are %q", names)
@@ -702,7 +702,7 @@ func TestStepsAreOfferedOnceTheirOfficeIsBound(t *testing.T) {
 }
 
 // The warning comes on Thursday at 17:00, a working day before the opinion is due.
-func TestASuspendedRequestGetsNoWarningWithoutADate(t *testing.T) {
+func TestWarningAtInstantOfSuspensionStillStatesRequestsDueDate(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.do(t, "2026-03-05 17:00", "duc halt reason=court")
 	w.deliver(t, "2026-03-05 17:00", 1, safety)

@@ -148,7 +148,7 @@ func TestCorrectionDuringWaitRequestsOpinionWithoutLeavingState(t *testing.T) {
 	}
 }
 
-func TestAnOpinionIsNotRequiredBeforeItsState(t *testing.T) {
+func TestOpinionIsNotRequestedBeforeCaseReachesConsultationState(t *testing.T) {
 	w := newWorld(t, market)
 	w.do(t, "2026-03-02 09:00", "dao open gas=false width=3 opens_on=2026-03-20")
 	w.correctGas(t, "2026-03-02 09:30")
@@ -191,7 +191,7 @@ func TestSuspendedCaseRequestsOpinionsWhenItResumes(t *testing.T) {
 	w.stands(t, "wait", "roads fire")
 }
 
-func TestNothingIsAskedAfterTheResultUnlessItIsReissued(t *testing.T) {
+func TestOpinionThatBecomesRequiredAfterResultIsRequestedOnlyOnReissue(t *testing.T) {
 	w := undecidedStall(t)
 	w.do(t, "2026-03-02 14:00", "le grant")
 	w.do(t, "2026-03-02 15:00", "dao note_gas gas=true")
@@ -211,7 +211,7 @@ func TestCaseLeavingRefusalPathFirstWaitsForRequiredOpinions(t *testing.T) {
 	w.stands(t, "wait", "roads fire")
 }
 
-func TestASecondRoundAsksOnlyThoseWhoMustAnswer(t *testing.T) {
+func TestRepeatedConsultationAsksOfficeAgainOnlyIfItObjectedOrFilesChanged(t *testing.T) {
 	for _, x := range []struct {
 		name    string
 		outcome procedure.Outcome // of the roads office; "" if it has not answered
@@ -243,7 +243,7 @@ func TestASecondRoundAsksOnlyThoseWhoMustAnswer(t *testing.T) {
 	}
 }
 
-func TestTheAskingCaseResolvesTheLimitOfAnOpinion(t *testing.T) {
+func TestOpinionDueDateIsComputedFromFieldsOfRequestingCase(t *testing.T) {
 	for _, x := range []struct{ values, name, due string }{
 		{"width=3 opens_on=2026-03-20", "roads", "2026-03-05 17:00"},
 		{"width=6 opens_on=2026-03-20", "roads", "2026-04-03 00:00"}, // the end of 2 April
@@ -268,7 +268,7 @@ func TestTheAskingCaseResolvesTheLimitOfAnOpinion(t *testing.T) {
 	}
 }
 
-func TestAnOpeningRecordsTheObjectionsThatStoodInTheEarlierCase(t *testing.T) {
+func TestResubmittedCaseRecordsUnresolvedObjectionsOfEarlierCase(t *testing.T) {
 	w := consultedStall(t, "gas=true width=3 opens_on=2026-03-20")
 	w.answer(t, "2026-03-02 11:00", "roads", procedure.Done)
 	w.answer(t, "2026-03-02 14:00", "fire", procedure.Refused)
@@ -327,7 +327,7 @@ func TestTheApplicantSuppliesDocumentsBeforeTheCaseGoesBack(t *testing.T) {
 	w.stands(t, "wait", "roads fire")
 }
 
-func TestACaseGoesBackForAnOpinionThatHasFallenToTheDesk(t *testing.T) {
+func TestCaseReturnsToWaitForRequiredOpinionThatOfficeDeclinedToGive(t *testing.T) {
 	w := undecidedStall(t)
 	w.do(t, "2026-03-02 14:00", "le doubt")
 	w.do(t, "2026-03-02 15:00", "le note_gas gas=true")
@@ -337,7 +337,7 @@ func TestACaseGoesBackForAnOpinionThatHasFallenToTheDesk(t *testing.T) {
 	w.stands(t, "wait", "roads fire fire")
 }
 
-func TestAMigrationSendsNoCaseBack(t *testing.T) {
+func TestMigrationIsRefusedIfItWouldSendCaseBackForNewOpinion(t *testing.T) {
 	w := undecidedStall(t)
 	stricter := machine(t, strings.Replace(market, "when: data.gas}", "when: data.width > 2}", 1))
 
@@ -353,7 +353,7 @@ func TestAMigrationSendsNoCaseBack(t *testing.T) {
 	}
 }
 
-func TestAnOpinionFollowsItsPlaceOnlyUntilTheResult(t *testing.T) {
+func TestChangingPlaceAfterResultRequestsNewOpinionOnlyOnReissue(t *testing.T) {
 	text := strings.NewReplacer(
 		"  width: {", "  place: {type: district, title: Nơi bán | Place}\n  width: {",
 		"needs: [gas, width, opens_on]", "needs: [gas, width, opens_on, place]",

@@ -67,7 +67,7 @@ func consulting(tb testing.TB) (w, fire, water *world) {
 	return w, w.child(tb, "fire"), w.child(tb, "water")
 }
 
-func TestChildrenAreRequestedAndJoined(t *testing.T) {
+func TestParentCaseOpensChildCasesAndProceedsWhenAllHaveEnded(t *testing.T) {
 	w, fire, water := consulting(t)
 	if fire.c.ID == water.c.ID || fire.c.Assignee.Unit != "fire" || !fire.c.At.Equal(at("2026-03-02 10:00")) {
 		t.Errorf("child fire = %+v; want an ID of its own, held by fire, at 2026-03-02 10:00", fire.c)
@@ -159,7 +159,7 @@ func arrivals(journal []journal.Entry) (all []string) {
 	return all
 }
 
-func TestADelayedDeliveryMovesNoDue(t *testing.T) {
+func TestLateDeliveryOfChildCaseResultDoesNotChangeParentsDueDates(t *testing.T) {
 	ended := [2]time.Time{at("2026-03-03 10:00"), at("2026-03-04 10:00")}
 	late := joined(t, ended, [2]time.Time{at("2026-03-10 15:00"), at("2026-03-10 14:00")}, []time.Time{at("2026-03-09 18:00")})
 	e := late.journal[slices.IndexFunc(late.journal, func(e journal.Entry) bool { return e.To == "sign" })]
@@ -176,7 +176,7 @@ func TestADelayedDeliveryMovesNoDue(t *testing.T) {
 	}
 }
 
-func TestNoDeliveryMovesADue(t *testing.T) {
+func TestParentsDueDatesAreSameForRandomDeliveryTimesOfChildResults(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		instant := func(name string, from time.Time) time.Time {
 			last := at("2026-03-10 17:00") // when the wait is over
@@ -277,7 +277,7 @@ func TestChildrenAreNotifiedWhenParentEnds(t *testing.T) {
 	}
 }
 
-func TestAReopenedChildHeedsOnlyLaterNoticesOfTheEnd(t *testing.T) {
+func TestReopenedChildCaseIgnoresRepeatedParentEndedNoticeButObeysNewOne(t *testing.T) {
 	w, fire, _ := consulting(t)
 	tell := func(seq int64, delivered string) {
 		t.Helper()
@@ -319,7 +319,7 @@ func TestCallersCannotSendTheEnginesEvents(t *testing.T) {
 	}
 }
 
-func TestSilenceOfAChildCounts(t *testing.T) {
+func TestParentCaseProceedsWhenChildCasesTimeOutWithoutAnswer(t *testing.T) {
 	w, fire, water := consulting(t)
 	fire.sweep(t, "2026-03-20 10:00")
 	water.sweep(t, "2026-03-20 10:00")
@@ -346,7 +346,7 @@ func TestDeliveryAboutUnrelatedCaseIsError(t *testing.T) {
 }
 
 // Each correction reaches a relative once, however often and in whichever order it is sent again.
-func TestCorrectionsPassBetweenRelativesOnce(t *testing.T) {
+func TestCorrectionInChildCaseIsAppliedToParentOnceDespiteRedelivery(t *testing.T) {
 	w, fire, _ := consulting(t)
 	fire.do(t, "2026-03-03 10:00", "phuc agree finding=safe")
 	w.ended(t, "2026-03-03 10:00", fire)

@@ -50,7 +50,7 @@ func (w *world) doWithClasses(t *testing.T, when, line string, classes ...string
 	}
 }
 
-func TestTheOpeningRecordsTheClassesOfItsPlace(t *testing.T) {
+func TestNewCaseRecordsDistrictCategoriesOfItsPlaceOrElseOfOwnDistrict(t *testing.T) {
 	remote := []string{"remote"}
 	for name, test := range map[string]struct {
 		own, ofPlace []string
@@ -90,7 +90,7 @@ func TestTheOpeningRecordsTheClassesOfItsPlace(t *testing.T) {
 	}
 }
 
-func TestCorrectingThePlaceRecountsTheTotalAndTheShare(t *testing.T) {
+func TestCorrectingPlaceToRemoteDistrictRecomputesCaseAndStepDueDates(t *testing.T) {
 	w := newWorld(t, surveyProcedure)
 	w.doWithClasses(t, "2026-03-02 08:00", "duc open place=town")
 

@@ -109,7 +109,7 @@ func TestDecideUnderRejectsUnsupportedRulesEdition(t *testing.T) {
 	}
 }
 
-func TestNoChangeOfTheOrganisationAddsAReader(t *testing.T) {
+func TestStaffChangesGiveNobodyAccessToExistingConfidentialCase(t *testing.T) {
 	for name, c := range map[string]struct {
 		changes [][]string
 		readers string
@@ -135,7 +135,7 @@ func TestNoChangeOfTheOrganisationAddsAReader(t *testing.T) {
 	}
 }
 
-func TestAUnitGetsItsReadersWhenTheCaseReachesIt(t *testing.T) {
+func TestUnitsOfficersGainAccessToConfidentialCaseOnlyWhenItArrives(t *testing.T) {
 	w := newComplaint(t)
 	w.staff(t, "2026-03-02 09:30", theDesk, "puppets ma:signer", "leaders le:other le:signer")
 	w.refused(t, "2026-03-02 09:45", "duc pass", casefile.CodeNameTheUnit) // the step is bound to an invented officer
@@ -192,7 +192,7 @@ func TestAuditorAdmitsReaderOnlyIfNoReaderIsLeft(t *testing.T) {
 	w.do(t, "2026-03-04 09:02", "my pass")
 }
 
-func TestReaderOnLeaveLetsSameAuditorsAdmitAsReaderWhoLeft(t *testing.T) {
+func TestIndependentAuditorCanGrantCaseAccessWhileLastReaderIsOnLeave(t *testing.T) {
 	w := newComplaint(t)
 	admit := " " + journal.EventAdmit + " officer=ma reason=away"
 	w.do(t, "2026-03-02 09:01", "duc "+journal.EventExclude+" officer=dao reason=accused")

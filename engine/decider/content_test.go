@@ -54,7 +54,7 @@ func writeContent(text *strings.Builder, v reflect.Value) {
 	}
 }
 
-func TestTheComparisonOfCasesSeesHiddenFields(t *testing.T) {
+func TestCaseComparisonHelperDetectsChangesInInternalFields(t *testing.T) {
 	c := newScenario(t).c
 	if contentOf(c.Clone()) != contentOf(c) {
 		t.Fatal("a clone differs")

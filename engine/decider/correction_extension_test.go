@@ -61,7 +61,7 @@ func workingDaysOf(timer string, n int64) Amount {
 	return Amount{Timer: timer, Limit: calendar.Limit{N: n, Unit: calendar.WorkingDay}}
 }
 
-func TestAnExtensionIsReplacedOnceAHeadConfirms(t *testing.T) {
+func TestCorrectedExtensionMovesDueDateOnlyAfterManagerConfirms(t *testing.T) {
 	w := extended(t, surveyed)
 	w.refused(t, "2026-03-03 09:00", "duc correction.replace reason=x add.legal=11_working_days", casefile.CodeTimer)
 	w.refused(t, "2026-03-03 09:00", "duc correction.replace reason=x add.legal=10_working_days", casefile.CodeNeeds)
@@ -120,7 +120,7 @@ func TestOnlyTheLatestExtensionIsCorrected(t *testing.T) {
 	w.due(t, "legal", "2026-03-23 17:00")
 }
 
-func TestAStepFollowsACorrectedExtension(t *testing.T) {
+func TestCorrectingExtensionAlsoRecomputesStepDueDate(t *testing.T) {
 	// Six hours from Monday 09:00 end at 16:00. Each added day gives the step eight hours.
 	inHours := strings.NewReplacer("4 working days\n", "6 working hours\n",
 		"visit: 2 working days", "visit: 2 working hours")

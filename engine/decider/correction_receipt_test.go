@@ -18,7 +18,7 @@ func (o *office) correctReceipt(now, stated, wantDue string, wantOverdue bool) {
 	}
 }
 
-func TestALaterReceiptUndoesTheLatenessOfAnyRun(t *testing.T) {
+func TestCorrectingTimeOfReceiptToLaterClearsLatenessAtAnyStage(t *testing.T) {
 	for _, test := range []struct {
 		transitions []string
 		due         string
@@ -38,7 +38,7 @@ func TestALaterReceiptUndoesTheLatenessOfAnyRun(t *testing.T) {
 	}
 }
 
-func TestTheTimeOfASupplementIsCorrectedInBothDirections(t *testing.T) {
+func TestCorrectingTimeOfSupplementMovesDueDateEarlierOrLater(t *testing.T) {
 	for _, test := range []struct{ ask, supply, lateDue, earlyDue string }{
 		{"ask reason=x lacks=plan", "supplied", "19 17:00", "11 17:00"}, // the timer restarts on the next day
 		{"bill", "paid", "18 17:00", "10 17:00"},                        // it resumes, and counts that day
@@ -55,7 +55,7 @@ func TestTheTimeOfASupplementIsCorrectedInBothDirections(t *testing.T) {
 	}
 }
 
-func TestALaterReceiptThatIsConfirmedAfterTheEndOutlastsAReopening(t *testing.T) {
+func TestTimeOfReceiptCorrectionConfirmedAfterCaseEndsSurvivesReopening(t *testing.T) {
 	o := newDesk(t, "      bill:", "      drop: {title: Bỏ | Drop, to: lapsed}\n      bill:")
 	o.play("11 09:00", "open", "accept")
 	o.correctReceipt("11 09:10", "02 09:00", "09 17:00", true)
@@ -71,7 +71,7 @@ func TestALaterReceiptThatIsConfirmedAfterTheEndOutlastsAReopening(t *testing.T)
 	}
 }
 
-func TestAStepWithTheRestOfTheTotalFollowsACorrectedReceipt(t *testing.T) {
+func TestCorrectingTimeOfReceiptMovesDueDateOfStepThatGetsRemainingTime(t *testing.T) {
 	o := newDesk(t, "within: 3 working days", "within: rest of the total")
 	o.play("11 09:00", "open", "accept")
 

@@ -102,7 +102,7 @@ func TestTakeBackIsRefusedWhenLateOrByAnotherOfficer(t *testing.T) {
 }
 
 // Only a forged journal has such an entry. The case has no snapshot that it could restore.
-func TestApplyRefusesToTakeBackNothing(t *testing.T) {
+func TestApplyRejectsUndoEntryWhenNoTransitionCanBeUndone(t *testing.T) {
 	w := newWorld(t, lean)
 	w.do(t, "2026-03-02 09:00", "dao open")
 

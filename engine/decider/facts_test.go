@@ -46,7 +46,7 @@ func TestGuardsReadRecordedFacts(t *testing.T) {
 	w.refused(t, "2026-03-02 10:01", "dao known", casefile.CodeGuard)
 }
 
-func TestAnUntilTimerFollowsItsField(t *testing.T) {
+func TestTimerBoundToDateFieldMovesWhenFieldChanges(t *testing.T) {
 	w := factsWorld(t, "")
 	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-20T09:30:00+07:00")
 	w.due(t, "meeting", "2026-03-20 09:30")
@@ -90,7 +90,7 @@ func TestCorrectionDoesNotUndoLatenessForPassedDate(t *testing.T) {
 	w.due(t, "meeting", "2026-03-20 09:30")
 }
 
-func TestTwoCorrectionsDoNotMoveADateThatPassed(t *testing.T) {
+func TestCorrectingDateFieldTwiceDoesNotMoveDueDateAlreadyMissed(t *testing.T) {
 	w := factsWorld(t, "")
 	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-03T09:30:00+07:00")
 	for _, day := range []string{"20", "16"} {
@@ -105,7 +105,7 @@ func TestTwoCorrectionsDoNotMoveADateThatPassed(t *testing.T) {
 }
 
 // A limit that ends at midnight is due on the day that ends then, here Thursday 5 March.
-func TestAnUntilTimerThatEndsAtMidnightWarnsADayAhead(t *testing.T) {
+func TestTimerBoundToMidnightDateFieldWarnsOneWorkingDayAhead(t *testing.T) {
 	w := factsWorld(t, "")
 	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-06T00:00:00+07:00")
 	w.sweep(t, "2026-03-04 18:00")

@@ -87,7 +87,7 @@ func TestEventThatIsNotOfferedIsRefused(t *testing.T) {
 	}
 }
 
-func TestAReopeningAsksOnlyForATimeThatItAccepts(t *testing.T) {
+func TestReopenFormAcceptsOnlyValidTimesOfDocumentReceipt(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-04 10:00", "han request reason=x lacks=drawings")
 	w.do(t, "2026-03-04 10:00", "dao withdraw")
@@ -111,7 +111,7 @@ func TestAReopeningAsksOnlyForATimeThatItAccepts(t *testing.T) {
 	}
 }
 
-func TestNoAdmissionIsPossibleOnceEverybodyIsAReader(t *testing.T) {
+func TestGrantAccessFormIsRefusedWhenEveryOfficerCanAlreadyReadCase(t *testing.T) {
 	w := newComplaint(t)
 	isPossible := func(when, actor, event string) bool {
 		return w.forms(t, &Command{Actor: actor, Event: event}, at(when))[0].Refusal == nil
@@ -276,7 +276,7 @@ func drawText(r *rapid.T, f *Field, now time.Time) string {
 	return strings.Repeat("ă", rapid.IntRange(least, most).Draw(r, f.Name))
 }
 
-func TestAFormPromisesNoBoundForAPersonalDate(t *testing.T) {
+func TestApologyFormSetsNoMinimumOnPersonalDateField(t *testing.T) {
 	const file = `language: 1
 procedure: visit
 version: 1

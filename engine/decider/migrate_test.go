@@ -9,7 +9,7 @@ import (
 )
 
 // The case is received on Monday, 2 March, at 9:00. The office works from 8:00 to 12:00 and from 13:00 to 17:00.
-func TestAMigrationFitsAShareIntoTheNewTotal(t *testing.T) {
+func TestMigrationRecomputesStepDueDateDerivedFromTotalTimeLimit(t *testing.T) {
 	const rest = "rest of the total"
 	for name, test := range map[string]struct {
 		share, from, to string

@@ -174,7 +174,7 @@ func TestAnIncompleteApplicationCannotGoOnWithoutItsDocuments(t *testing.T) {
 	w.expectSameAgain(t)
 }
 
-func TestARequestThatLeavesADocumentOutDoesNotWaiveIt(t *testing.T) {
+func TestMissingDocumentStaysRequiredWhenLaterRequestOmitsIt(t *testing.T) {
 	w := newWorld(t, kiosk)
 	w.do(t, kioskMorning, "dao open form area=4 unit=north lacks=plan,lease reason=x")
 	w.do(t, kioskMorning, "dao ask reason=x lacks=plan")

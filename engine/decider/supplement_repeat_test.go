@@ -100,7 +100,7 @@ func TestRequestCannotBeRepeatedAfterTheOfficeMovedOn(t *testing.T) {
 	w.refused(t, kioskMorning, askForPlanAndPhoto, casefile.CodeAtMost)
 }
 
-func TestRequestThatIsTakenBackLeavesTheTimerAndIsNotUsedUp(t *testing.T) {
+func TestUndoingDocumentRequestRestoresDueDateAndAllowsNewRequest(t *testing.T) {
 	w := kioskAfter(t, kioskAskingOnce)
 	// The timer is paused when the office closes on Tuesday, which would give the case another day.
 	w.do(t, "2026-03-03 16:55", askForPlanAndPhoto)
@@ -115,7 +115,7 @@ func TestRequestThatIsTakenBackLeavesTheTimerAndIsNotUsedUp(t *testing.T) {
 	w.refused(t, "2026-03-04 09:11", "han take_back", casefile.CodeFinal)
 }
 
-func TestRequestThatIssuesAnotherDocumentIsFinal(t *testing.T) {
+func TestDocumentRequestThatAlsoIssuesNoticeCannotBeUndone(t *testing.T) {
 	withNotice := strings.Replace(kioskAskingOnce, "issues: supplement_request", "issues: [supplement_request, notice]", 1)
 	w := kioskAfter(t, withNotice, askForPlanAndPhoto)
 	w.refused(t, kioskMorning, "han take_back", casefile.CodeFinal)
@@ -144,7 +144,7 @@ func TestSubstituteCannotClaimToBypassSeparationOfDuties(t *testing.T) {
 	}
 }
 
-func TestEdition6DecidesRequestsAndClaimsAsBefore(t *testing.T) {
+func TestRulesEdition6RefusesRepeatOrUndoOfDocumentRequestButAllowsClaims(t *testing.T) {
 	tests := []struct {
 		name     string
 		commands []string

@@ -50,7 +50,7 @@ func openEnquiry(t *testing.T, rules string) *world {
 	return w
 }
 
-func TestATimerSaysHowItsLastDayEnds(t *testing.T) {
+func TestDueAtAndRollForwardOptionsDetermineTimersDueTime(t *testing.T) {
 	for rules, want := range map[string]string{
 		"within: 2 working days":                                  "2026-03-06 17:00",
 		"within: 2 working days, due_at: midnight":                "2026-03-07 00:00",
@@ -65,7 +65,7 @@ func TestATimerSaysHowItsLastDayEnds(t *testing.T) {
 	}
 }
 
-func TestTheEveningCountsForATimerThatIsDueAtMidnight(t *testing.T) {
+func TestTimerDueAtMidnightTreatsEveningAsPartOfWorkingDay(t *testing.T) {
 	w := openEnquiry(t, "within: 2 working days, due_at: midnight, paused_in: [fee]")
 	w.do(t, "2026-03-06 18:30", "dao charge") // on day 2, which therefore does not count
 	w.do(t, "2026-03-10 18:00", "dao paid")

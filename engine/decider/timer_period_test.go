@@ -59,7 +59,7 @@ func TestPeriodTimerExpiryDoesNotMakeCaseLate(t *testing.T) {
 	}
 }
 
-func TestALongerPeriodGivesTheOfficeNoMoreTime(t *testing.T) {
+func TestExtendingWaitingPeriodDoesNotMoveStepDueDate(t *testing.T) {
 	w := newWorld(t, noticeProcedure)
 	w.do(t, "2026-03-02 09:00", "dao open")
 	stepDue := w.c.StepTimer.Due
@@ -72,7 +72,7 @@ func TestALongerPeriodGivesTheOfficeNoMoreTime(t *testing.T) {
 	w.do(t, "2026-03-17 09:00", "dao grant")
 }
 
-func TestALaterStepIsNotMeasuredByALongerPeriod(t *testing.T) {
+func TestExtendingWaitingPeriodDoesNotLengthenLaterStep(t *testing.T) {
 	w := newWorld(t, surveyedWithPeriod("comment: 10 working days"))
 	w.do(t, "2026-03-02 09:00", "duc open")
 	w.do(t, "2026-03-02 10:00", "duc more")
@@ -81,7 +81,7 @@ func TestALaterStepIsNotMeasuredByALongerPeriod(t *testing.T) {
 	w.due(t, "visit", "2026-03-09 17:00") // its own four days from Tuesday
 }
 
-func TestACorrectedStepDoesNotFollowAPeriod(t *testing.T) {
+func TestStepDueDateIgnoresWaitingPeriodWhenExtensionIsCorrected(t *testing.T) {
 	w := extended(t, surveyedWithPeriod("legal: 10 working days, comment: 10 working days"))
 	w.replaceExtension(t, "2026-03-03 09:00", workingDaysOf("legal", 1))
 	w.due(t, "visit", "2026-03-09 17:00")

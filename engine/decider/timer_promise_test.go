@@ -83,7 +83,7 @@ func TestPromisedDateIsMonitoredForExpiry(t *testing.T) {
 	}
 }
 
-func TestAPromiseAlwaysHasAWarningAndMovesNoDueDate(t *testing.T) {
+func TestDatePromisedInApologyGetsWarningAndLeavesDueDateUnchanged(t *testing.T) {
 	w := newSurvey(t, strings.Replace(survey, "2 working days before", "50%", 1))
 	w.do(t, "2026-03-13 09:00", "hoa apologise reason=x promised=2026-03-20")
 	w.sweep(t, "2026-03-20 17:00")
@@ -102,7 +102,7 @@ func (w *world) sendUnderEdition4(t testing.TB, when, line string) error {
 	return err
 }
 
-func TestAPromiseOfEdition4IsWatchedFromTheNextEntry(t *testing.T) {
+func TestDatePromisedUnderRulesEdition4IsMonitoredFromNextJournalEntry(t *testing.T) {
 	w := newSurvey(t, survey)
 	if err := w.sendUnderEdition4(t, "2026-03-17 09:00", "hoa apologise reason=x promised=2026-03-20"); err != nil {
 		t.Fatal(err)

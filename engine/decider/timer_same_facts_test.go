@@ -125,7 +125,7 @@ func (o *office) isOverdue() bool {
 	return (&casefile.Facts{Case: o.c, Instant: o.c.At}).Overdue("legal")
 }
 
-func TestAReceiptDoesNotMoveATimerThatStartsAfterASupplement(t *testing.T) {
+func TestCorrectingTimeOfReceiptDoesNotMoveTimerStartedBySupplement(t *testing.T) {
 	o := newDesk(t)
 	o.play("04 09:00", "open", "ask reason=x lacks=plan")
 	o.play("05 09:00", "supplied")
@@ -133,7 +133,7 @@ func TestAReceiptDoesNotMoveATimerThatStartsAfterASupplement(t *testing.T) {
 	o.due(t, "legal", "2026-03-12 17:00")
 }
 
-func TestARestartDoesNotHideThatAnEarlierReceiptMadeTheFirstRunLate(t *testing.T) {
+func TestBackdatedTimeOfReceiptMakesCaseLateEvenAfterTimerRestarted(t *testing.T) {
 	o := newDesk(t)
 	o.play("10 09:00", "open", "accept", "ask reason=x lacks=plan")
 	o.play("11 09:00", "supplied")
@@ -167,7 +167,7 @@ func TestStatedPaymentResumesTimerAndChargesAssignee(t *testing.T) {
 	o.refuses(o.try("11 09:05", journal.EventTakeBack), casefile.CodeFinal)
 }
 
-func TestOnlyTheLastDocumentHasAStatedTime(t *testing.T) {
+func TestOnlyOfficerEnteringLastMissingDocumentMayBackdateIt(t *testing.T) {
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept", "ask reason=x lacks=plan,deed")
 	o.refuses(o.try("10 09:00", "bring plan", "04 09:00"), casefile.CodeNeeds)
@@ -180,7 +180,7 @@ func TestOnlyTheLastDocumentHasAStatedTime(t *testing.T) {
 	o.refuses(o.try("10 09:00", "supplied", "03 09:00"), casefile.CodeNeeds)
 }
 
-func TestAnExtensionReachesTheStep(t *testing.T) {
+func TestExtendingCaseTimeLimitAlsoExtendsCurrentStep(t *testing.T) {
 	for name, c := range map[string]struct {
 		edits []string
 		due   string
@@ -201,7 +201,7 @@ func TestAnExtensionReachesTheStep(t *testing.T) {
 	}
 }
 
-func TestAStepWithTheWholeLimitIsNotDueBeforeItsTimer(t *testing.T) {
+func TestStepAllowedWholeTimeLimitIsDueWithExtendedCaseTimer(t *testing.T) {
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept", "verify")
 	o.play("05 09:00", "submit")
@@ -209,7 +209,7 @@ func TestAStepWithTheWholeLimitIsNotDueBeforeItsTimer(t *testing.T) {
 	o.due(t, sla.StepTimer, "2026-03-23 17:00")
 }
 
-func TestAReplacementKeepsPausesAndExtensions(t *testing.T) {
+func TestReplacementCaseInheritsPausesAndExtensionsOfVoidedCase(t *testing.T) {
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept", "verify")
 	o.play("04 09:00", "bill")
@@ -224,7 +224,7 @@ func TestAReplacementKeepsPausesAndExtensions(t *testing.T) {
 	o.refuses(o.try("10 09:00", "verify"), casefile.CodeAtMost)
 }
 
-func TestTheValuesOfAReplacementChooseItsLimit(t *testing.T) {
+func TestReplacementCaseGetsTimeLimitFromOwnFieldsUnlessAlreadyOverdue(t *testing.T) {
 	const limits = `within: [{when: "has(data.large) && data.large", within: 10 working days}, 5 working days]`
 	for voided, want := range map[string]string{"06 09:00": "2026-03-16 17:00", "10 09:00": "2026-03-09 17:00"} {
 		o := newDesk(t, "within: 5 working days", limits)
@@ -235,7 +235,7 @@ func TestTheValuesOfAReplacementChooseItsLimit(t *testing.T) {
 	}
 }
 
-func TestAReplacementUnderAnotherProcedureCountsFromTheReceipt(t *testing.T) {
+func TestReplacementCaseUnderOtherProcedureCountsFromOriginalTimeOfReceipt(t *testing.T) {
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept", "verify")
 	other := machine(t, strings.Replace(accepted, "procedure: accepted", "procedure: other", 1))
@@ -246,7 +246,7 @@ func TestAReplacementUnderAnotherProcedureCountsFromTheReceipt(t *testing.T) {
 	o.due(t, "legal", "2026-03-09 17:00")
 }
 
-func TestLateClosureRecalculatesFinishedWork(t *testing.T) {
+func TestOfficeClosureEnteredAfterCaseEndsRecomputesDueDateAndLateness(t *testing.T) {
 	for name, c := range map[string]struct {
 		closed  []string
 		due     string
@@ -302,7 +302,7 @@ func TestClosureDoesNotRetractExpiryThatPrecededExtension(t *testing.T) {
 }
 
 // The audit asks what would have been late without a closure. It must see inherited timers and extended steps.
-func TestWhatIfIncludesInheritedTimersAndExtendedSteps(t *testing.T) {
+func TestLatenessSimulationIncludesInheritedTimersAndExtendedSteps(t *testing.T) {
 	for signed, want := range map[string]bool{"23 09:00": false, "24 09:00": true} {
 		o := newOffice(t, machine(t, accepted), []string{"2026-03-12"})
 		o.play("02 09:00", "open", "accept", "verify")
@@ -321,7 +321,7 @@ func TestWhatIfIncludesInheritedTimersAndExtendedSteps(t *testing.T) {
 	}
 }
 
-func TestWhatIfKeepsExtensionUnlessAssumptionsMakeItLate(t *testing.T) {
+func TestLatenessSimulationDropsExtensionOnlyIfItWouldHaveComeTooLate(t *testing.T) {
 	// The closure moves the due date from the 9th to the 10th, on which the extension comes.
 	o := newOffice(t, machine(t, accepted), []string{"2026-03-05"})
 	o.play("02 09:00", "open", "accept")
@@ -337,7 +337,7 @@ func TestWhatIfKeepsExtensionUnlessAssumptionsMakeItLate(t *testing.T) {
 	}
 }
 
-func TestAnExtensionInAPauseEndsTheExpiryFromEdition6(t *testing.T) {
+func TestExtendingPausedOverdueTimerClearsExpiryFromRulesEdition6(t *testing.T) {
 	for edition, want := range map[int]bool{4: false, 5: false, 6: true} {
 		o := newDesk(t, "      paid:", "      verify: {at_most: 1, extends: {legal: 10 working days}}\n      paid:")
 		o.play("02 09:00", "open", "accept")
@@ -361,7 +361,7 @@ func (o *office) wouldBeLate(timer string) bool {
 	return slices.ContainsFunc(runs, func(r WhatIfRun) bool { return r.Timer == timer && r.WouldBeLate })
 }
 
-func TestAReplacementCanRepeatOnlyARequestThatWasStillOpen(t *testing.T) {
+func TestReplacementCaseMayRepeatDocumentRequestOnlyIfItWasUnanswered(t *testing.T) {
 	const ask = "ask reason=x lacks=plan"
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept", ask)
@@ -374,7 +374,7 @@ func TestAReplacementCanRepeatOnlyARequestThatWasStillOpen(t *testing.T) {
 	o.due(t, "legal", "2026-03-11 17:00")
 }
 
-func TestReplacementRepeatsTransitionWithoutItsExtension(t *testing.T) {
+func TestRepeatingExtendingTransitionInReplacementCaseAddsNoMoreTime(t *testing.T) {
 	o := newDesk(t, "10 working days}}", "10 working days}, to: approve}")
 	o.play("02 09:00", "open", "accept", "verify")
 	o.must(o.replace(nil, inMarch("03 09:00"), inMarch("03 09:00")))
@@ -382,7 +382,7 @@ func TestReplacementRepeatsTransitionWithoutItsExtension(t *testing.T) {
 	o.due(t, "legal", "2026-03-23 17:00")
 }
 
-func TestAReplacementHasTheLimitOfItsOwnVersion(t *testing.T) {
+func TestReplacementCaseUsesTimeLimitOfItsOwnProcedureVersion(t *testing.T) {
 	o := newDesk(t, "within: 5 working days", "within: 20 working days")
 	o.play("02 09:00", "open", "accept", "verify")
 	o.must(o.replace(nil, inMarch("03 09:00"), inMarch("03 09:00")))
@@ -391,7 +391,7 @@ func TestAReplacementHasTheLimitOfItsOwnVersion(t *testing.T) {
 	o.due(t, "legal", "2026-03-23 17:00")
 }
 
-func TestTheFirstStateOfAReplacementStartsAStoppedTimerAgain(t *testing.T) {
+func TestReplacementCaseRestartsStoppedTimerIfFirstStateStartsIt(t *testing.T) {
 	o := newDesk(t, "starts: [work]", "starts: [arrived, work]")
 	o.play("02 09:00", "open", "ask reason=x lacks=plan")
 	o.must(o.replace(nil, inMarch("10 09:00"), inMarch("10 09:00")))
@@ -399,7 +399,7 @@ func TestTheFirstStateOfAReplacementStartsAStoppedTimerAgain(t *testing.T) {
 	o.due(t, "legal", "2026-03-17 17:00")
 }
 
-func TestVoidingARefusalGainsNoTime(t *testing.T) {
+func TestVoidingAndReplacingRefusedCaseKeepsOriginalDueDate(t *testing.T) {
 	o := newDesk(t, "      submit:", "      refuse: {title: Từ chối | Refuse, needs: [reason], issues: refusal, to: returned}\n      submit:",
 		"[asked, collect]", "[asked, collect, returned]",
 		"  done:", "  refused: {title: Từ chối | Refused, outcome: refused}\n"+
@@ -410,7 +410,7 @@ func TestVoidingARefusalGainsNoTime(t *testing.T) {
 	o.due(t, "legal", "2026-03-09 17:00")
 }
 
-func TestALapseIsUndoneIfItsLastDayTurnsOutToBeClosed(t *testing.T) {
+func TestTimedOutCaseCanBeReopenedIfOfficeWasClosedOnItsLastDay(t *testing.T) {
 	o := newDesk(t, "60 days", "7 days")
 	o.play("02 09:00", "open", "accept", "ask reason=x lacks=plan")
 	o.close(inMarch("11 08:00"), []string{"2026-03-09"})

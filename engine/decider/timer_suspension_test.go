@@ -55,7 +55,7 @@ func TestSuspendedCaseAllowsAssignmentResumptionAndWithdrawal(t *testing.T) {
 	}
 }
 
-func TestOnlyAHeadAboveThoseWhoSuspendCanResume(t *testing.T) {
+func TestSuspendedCaseIsResumedBySuspendersManagerNotAssigneesManager(t *testing.T) {
 	w := newSurvey(t, survey)
 	w.do(t, "2026-03-03 08:00", "lam halt")
 	w.refused(t, "2026-03-04 09:00", "han resume", casefile.CodeNotYours) // han heads only the assigned unit

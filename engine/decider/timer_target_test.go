@@ -36,7 +36,7 @@ func tightWorld(t *testing.T) *world {
 	return w
 }
 
-func TestTargetIsShownAsDueAndMissedSeparatelyFromLimit(t *testing.T) {
+func TestInternalTargetIsShownAsDueDateAndMissedSeparatelyFromTimeLimit(t *testing.T) {
 	w := tightWorld(t)
 	if s := casefile.StatusOf(w.m, w.c); !s.Due.Equal(at("2026-03-03 09:00")) || !s.Limit.Equal(at("2026-03-04 09:00")) {
 		t.Errorf("StatusOf = %+v; want due 2026-03-03 09:00, limit 2026-03-04 09:00", s)

@@ -85,7 +85,7 @@ func TestWarningsComeBeforeDueAndRemindersWhileLate(t *testing.T) {
 	}
 }
 
-func TestAnExtensionCountsFromTheSameStart(t *testing.T) {
+func TestExtensionLengthensTimeLimitWithoutRestartingTimer(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.refused(t, "2026-03-03 08:00", "lam extend reason=x add.legal=6_working_days", casefile.CodeTimer)
 	w.refused(t, "2026-03-03 08:00", "lam extend reason=x add.total=1_days", casefile.CodeTimer)
@@ -233,7 +233,7 @@ func TestSuspensionFreezesAllTimers(t *testing.T) {
 	w.refused(t, "2026-03-25 10:00", "lam resume", casefile.CodeNoSuchTransition)
 }
 
-func TestADatePassedInASuspensionIsDueAtTheResume(t *testing.T) {
+func TestStepWhoseDatePassesDuringSuspensionIsDueOnResumption(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-03 08:00", "han plan inspect_on=2026-03-05")
 	w.do(t, "2026-03-04 10:00", "lam suspend reason=x")
@@ -311,7 +311,7 @@ func TestACorrectedApologyPromisesTheNewDateOrIsRefused(t *testing.T) {
 	w.refused(t, "2026-04-21 09:00", correct+"2026-04-27", casefile.CodeTimer)
 }
 
-func TestALimitPastTheCalendarHasNoDueYet(t *testing.T) {
+func TestTimeLimitEndingBeyondCalendarRangeHasNoDueDate(t *testing.T) {
 	w := newWorld(t, "permit")
 	w.do(t, "2030-12-20 09:00", "applicant open application owner_name=An floors=3 unit=north")
 	w.due(t, "legal", "")

@@ -35,7 +35,7 @@ func TestOneTransitionStopsTimerAndStartsAnother(t *testing.T) {
 	w.due(t, "reply", "2026-03-09 17:00")
 }
 
-func TestAGuardedLimitIsFixedAtItsStart(t *testing.T) {
+func TestConditionalTimeLimitIsChosenFromFieldValuesAtTimerStart(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north remote=true") // what the command brings counts
 	w.due(t, "reply", "2026-03-10 17:00")
@@ -60,7 +60,7 @@ func TestASupplementRestartsTheTimer(t *testing.T) {
 	}
 }
 
-func TestExpiryEscalatesAndStaysWithFirstAssignee(t *testing.T) {
+func TestExpiryIsRecordedAgainstOldAssigneeBeforeCaseEscalates(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.sweep(t, "2026-03-20 10:00")
@@ -123,7 +123,7 @@ func TestTimedTransitionToUnboundRoleIsSkipped(t *testing.T) {
 	}
 }
 
-func TestTheOrganisationIsReadAtEachInstant(t *testing.T) {
+func TestTimedTransitionUsesOrganisationInForceAtItsOwnInstant(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	f := district
 	f.Roles = append(slices.Clone(f.Roles), organisation.Binding{Role: "boss", Units: []string{"board"}})

@@ -62,7 +62,7 @@ func TestRefusalsNameTheirReason(t *testing.T) {
 	w.refused(t, "2026-03-17 11:00", "dao open", casefile.CodeNoSuchTransition)
 }
 
-func TestARefusedCommandKeepsTheTimersThatFired(t *testing.T) {
+func TestTimersThatFiredAreJournaledOnceEvenIfCommandIsRefused(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.refused(t, "2026-03-05 10:00", "lam checked", casefile.CodeNotYours)
 	if w.kinds(2) != "warned expired" || w.journal[1].Command != "" || w.journal[1].Actor != journal.Engine {

@@ -103,13 +103,13 @@ func TestWaitForDateCannotEndEarly(t *testing.T) {
 	w.do(t, "2026-03-18 00:00", "duc posted")
 }
 
-func TestOtherWaysOutOfAWaitStayOpen(t *testing.T) {
+func TestWaitingPeriodDoesNotBlockWithdrawalRefusalOrSendingBack(t *testing.T) {
 	for _, line := range []string{"withdraw", "refuse", "conclude is_clear=false", "send_back reason=x", "object", "request reason=x lacks=plan"} {
 		newPosting(t).do(t, "2026-03-02 10:01", "duc "+line)
 	}
 }
 
-func TestAWaitLastsAsLongAsItsLimit(t *testing.T) {
+func TestEndOfWaitingPeriodMovesWithExtensionSuspensionAndReentry(t *testing.T) {
 	t.Run("extended", func(t *testing.T) {
 		w := newPosting(t)
 		w.do(t, "2026-03-18 08:00", "duc prolong")
@@ -166,7 +166,7 @@ func TestCorrectingDateOfWaitNeedsHeadsConfirmation(t *testing.T) {
 	w.do(t, "2026-03-11 10:01", "duc posted")
 }
 
-func TestAWaitWithoutAPeriodOfItsOwnMayEndAtOnce(t *testing.T) {
+func TestWaitingStateWithoutEnforceablePeriodCanBeLeftImmediately(t *testing.T) {
 	const total = "timers: {legal: {title: Hạn | Limit, basis: [Thử | Test], within: 20 working days}}\nopen:"
 	for name, edits := range map[string][]string{
 		"an automatic move":     {prolong, "over: {title: Hết hạn | Over, after: expiry, to: sign}"},
@@ -204,7 +204,7 @@ func TestFormSaysThatTransitionMustWait(t *testing.T) {
 	}
 }
 
-func TestAWaitEndsEarlyInAPreview(t *testing.T) {
+func TestDecideWaivingAllowsTransitionBeforeWaitingPeriodEnds(t *testing.T) {
 	w := newPosting(t)
 	err := DecideWaiving(w.m, w.cal, w.org, w.c, w.cmd("duc posted"), at("2026-03-02 10:01"), WaiveBy, &w.buf)
 	if err != nil {

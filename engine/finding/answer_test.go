@@ -76,7 +76,7 @@ func TestAnswerAttachesToFindingWithoutChangingIt(t *testing.T) {
 	}
 }
 
-func TestAnswerToPassingFindingIsMatchedByParty(t *testing.T) {
+func TestAnswerCountsOnlyForBuckPassingFindingThatNamesSameParty(t *testing.T) {
 	an, binh := finding.Party{Unit: "land", Officer: "an"}, finding.Party{Unit: "land", Officer: "binh"}
 	given := []*journal.Entry{{Seq: 6, Questions: []journal.Question{{
 		Indicator: "passed-on", Evidence: []int64{2, 3}, Parties: []journal.Assignee{{Unit: "land", Officer: "an"}},
@@ -105,7 +105,7 @@ func TestAnswerToPassingFindingIsMatchedByParty(t *testing.T) {
 }
 
 // Release 0.6.0 had one finding for all passers, and stored one question that lists them all.
-func TestAnswerStoredByRelease06CoversEveryListedPasser(t *testing.T) {
+func TestAnswerFromRelease06AppliesToFindingOfEachOfficerItLists(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
 		20/03/2026 16:00 a not_ours reason

@@ -14,7 +14,7 @@ import (
 )
 
 // The applicant comes on 5 May, and the desk enters that a week later. The expert has had the case for one hour.
-func TestASupplementThatIsEnteredLateIsTheDesksDelay(t *testing.T) {
+func TestDelayInEnteringSuppliedDocumentsIsChargedToDesk(t *testing.T) {
 	for name, entry := range map[string]string{
 		"with the move that goes on": "supplied plan stated=05/05/2026_09:00",
 		"with a move that stays":     "bring plan stated=05/05/2026_09:00\n12/05/2026 09:00 desk supplied",
@@ -47,7 +47,7 @@ func newOpinion(t *testing.T, askers ...string) *world {
 	return w
 }
 
-func TestNobodyIsBlamedForAnOpinionThatOnlyItsAskersCouldGive(t *testing.T) {
+func TestLateOpinionBlamesNobodyIfOnlyItsRequestersCouldGiveIt(t *testing.T) {
 	w := newOpinion(t, "expert", "expert2")
 	w.do("29/05/2026 09:00")
 	w.nothingBut()
@@ -59,7 +59,7 @@ func TestNobodyIsBlamedForAnOpinionThatOnlyItsAskersCouldGive(t *testing.T) {
 	w.wantParties("overdue", "held expert/expert2")
 }
 
-func TestAnUnansweredRequestSaysIfItHadNoTimeLeft(t *testing.T) {
+func TestOverdueRequestFindingSaysIfTimeWasUsedUpBeforeItArrived(t *testing.T) {
 	for used, want := range map[int64]bool{420: false, 480: true, 600: true} {
 		w := newWorld(t, "papers", standard(t))
 		w.addBoard()
@@ -91,7 +91,7 @@ func (w correctedWorld) CalendarAt(instant time.Time) *calendar.Calendar {
 	return w.calendar
 }
 
-func TestAClosureExcusesTheSilenceOfAnOffice(t *testing.T) {
+func TestOfficeClosureEnteredLaterRemovesFindingForUnansweredRequest(t *testing.T) {
 	w := newOpinion(t, "expert")
 	w.do("08/05/2026 08:00")
 	w.wantParties("overdue", "held expert/expert2")
@@ -104,7 +104,7 @@ func TestAClosureExcusesTheSilenceOfAnOffice(t *testing.T) {
 	}
 }
 
-func TestTheReplacementOfABacklogCaseMayAskForDocuments(t *testing.T) {
+func TestPromptDocumentRequestInReplacementOfBacklogCaseCausesNoFinding(t *testing.T) {
 	w := newWorld(t, "papers", standard(t))
 	w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
 		f.Procedures = []organisation.Procedure{{Name: "papers", Version: 1}}
@@ -123,7 +123,7 @@ func TestTheReplacementOfABacklogCaseMayAskForDocuments(t *testing.T) {
 
 // The time for requesting documents ran out before the case was entered on 11 May. Three working days from then end on
 // the 14th.
-func TestRequestInBacklogCaseIsJudgedFromDateOfEntry(t *testing.T) {
+func TestDeadlineToRequestDocumentsInBacklogCaseCountsFromDataEntry(t *testing.T) {
 	for asked, isLate := range map[string]bool{"11/05/2026 08:10": false, "15/05/2026 08:10": true} {
 		w := newWorld(t, "papers", standard(t))
 		w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
@@ -147,7 +147,7 @@ func TestRequestInBacklogCaseIsJudgedFromDateOfEntry(t *testing.T) {
 	}
 }
 
-func TestBacklogCaseStaysBacklogIfReceiptMovesPastAdoption(t *testing.T) {
+func TestBacklogCaseGetsNoFindingWhenTimeOfReceiptIsCorrectedPastGoLive(t *testing.T) {
 	w := newWorld(t, "papers", standard(t))
 	w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
 		f.Procedures = []organisation.Procedure{{Name: "papers", Version: 1}}
@@ -165,7 +165,7 @@ func TestBacklogCaseStaysBacklogIfReceiptMovesPastAdoption(t *testing.T) {
 	w.nothingBut()
 }
 
-func TestTheReplacementOfAnOverdueBacklogCaseMayAskForDocuments(t *testing.T) {
+func TestDocumentRequestInReplacementOfOverdueBacklogCaseIsNotImproper(t *testing.T) {
 	w := newWorld(t, "papers", standard(t))
 	w.reorganise("11/05/2026 07:00", func(f *organisation.File) {
 		f.Procedures = []organisation.Procedure{{Name: "papers", Version: 1}}
@@ -183,7 +183,7 @@ func TestTheReplacementOfAnOverdueBacklogCaseMayAskForDocuments(t *testing.T) {
 }
 
 // The case is due on 5 February, and a closure that is entered on the 11th makes that the 9th. The report ends on the 10th.
-func TestAClosureMovesTheDayOfTheApologyInAPastPeriod(t *testing.T) {
+func TestReportOnPastPeriodUsesApologyDeadlineMovedByLaterOfficeClosure(t *testing.T) {
 	for name, c := range map[string]struct {
 		story     string
 		isMissing bool

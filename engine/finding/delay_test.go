@@ -93,7 +93,7 @@ func TestIdleFindingBecomesOverdueFinding(t *testing.T) {
 	w.wantFindings("overdue", "1,2,4,6 26/05/2026 00:00 40h0m0s")
 }
 
-func TestADelayInsideALoopBelongsToTheLoop(t *testing.T) {
+func TestDelayCausedByRepeatedReturnsIsReportedAsPingPongNotOverdue(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.do("04/05/2026 08:00 desk open")
 	for _, day := range []string{"05", "11", "15", "21"} {
@@ -110,7 +110,7 @@ func TestADelayInsideALoopBelongsToTheLoop(t *testing.T) {
 	w.wantLateResult()
 }
 
-func TestARequestIsOverdueBeforeItIsAnswered(t *testing.T) {
+func TestLateRequestGetsOverdueFindingWhileStillUnanswered(t *testing.T) {
 	w := newWorld(t, "reply", standard(t))
 	w.c.Parent = journal.CaseRef{Case: "p1", District: "d1"}
 	w.play(`
@@ -147,7 +147,7 @@ func TestAnOfficerOnLeaveIsNotNamedForTheirSubstitutesDelay(t *testing.T) {
 }
 
 // The case is due on Thursday 5 February. Two closed days make that Monday the 9th, so an apology is owed by Friday the 6th.
-func TestALateClosureMovesTheDayOfTheApology(t *testing.T) {
+func TestOfficeClosureEnteredLaterPostponesApologyDeadline(t *testing.T) {
 	for name, c := range map[string]struct {
 		story, closed string
 		isMissing     bool

@@ -31,7 +31,7 @@ func (m *matter) findingsOfRequest() []view.Finding {
 }
 
 // Land has three officers, and its five days end at hour 48.
-func TestAnOpinionMayStayUnassignedUntilItIsDue(t *testing.T) {
+func TestUnassignedOpinionRequestCausesNoFindingBeforeItsDueDate(t *testing.T) {
 	const (
 		asks    = "lea request.ask request=south:land reason"
 		extends = "2 lea request.extend request=south:land due=2026-03-12 reason; "

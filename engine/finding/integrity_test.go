@@ -75,7 +75,7 @@ func (w *world) wantSentence(id, want string) {
 	}
 }
 
-func TestASecondRequestStatesItsCondition(t *testing.T) {
+func TestFindingForSecondDocumentRequestExplainsCauseAndNamesOfficers(t *testing.T) {
 	const one, both = "held appraiser/appraiser", "held appraiser/appraiser, held appraiser/appraiser2"
 	for _, c := range []struct{ name, supplied, asker, lacks, says, parties string }{
 		{"missed at first", "drawings", "appraiser", "consent", "left out 1 of", one},
@@ -135,7 +135,7 @@ func TestAProcedureMayAllowASecondRequest(t *testing.T) {
 	}
 }
 
-func TestTheApologiesOfACaseAreOneEpisode(t *testing.T) {
+func TestLateAndRepeatedApologiesInOneCaseFormOneFindingWithStableID(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
 	w.play(`
 		15/01/2026 09:00 desk open title
@@ -177,7 +177,7 @@ func TestMissingApologyNamesAssigneeOnDayItWasOwed(t *testing.T) {
 }
 
 // The appraiser has the case for all of 4 February, the day on which the apology is owed.
-func TestARulingHandsTheApologyToNoOtherUnit(t *testing.T) {
+func TestManagersRulingCannotShiftBlameForMissingApologyToAnotherUnit(t *testing.T) {
 	for charged, want := range map[string][]string{
 		"":          nil, // the day is excused
 		"appraiser": {"held appraiser"},

@@ -60,7 +60,7 @@ func TestEveryFindingIsReportedAsNewAtSomeEntry(t *testing.T) {
 
 // A corrected calendar makes the step expire again after a handover. The whole overrun is charged to the time before
 // the forward.
-func TestADelayMayBeProvedAfterItsHandover(t *testing.T) {
+func TestOverdueFindingNamesEarlierAssigneeAfterCalendarCorrection(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open

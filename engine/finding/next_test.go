@@ -74,7 +74,7 @@ func TestFindingsDoNotChangeBeforeNextCheckTime(t *testing.T) {
 }
 
 // The expert's share stays at exactly eight hours, which is the threshold, while the leader's share grows.
-func TestShareAtThresholdDoesNotCauseRecheckEverySecond(t *testing.T) {
+func TestDelayExactlyAtReportingThresholdIsNotRecheckedEverySecond(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -94,7 +94,7 @@ func TestShareAtThresholdDoesNotCauseRecheckEverySecond(t *testing.T) {
 	}
 }
 
-func TestClaimInLateCaseSchedulesRecheckWhenItsSpanAppears(t *testing.T) {
+func TestClaimingOverdueCaseSchedulesFindingsRecheckOneSecondLater(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -109,7 +109,7 @@ func TestClaimInLateCaseSchedulesRecheckWhenItsSpanAppears(t *testing.T) {
 	}
 }
 
-func TestAClosureCanStillChangeACaseThatEndedLate(t *testing.T) {
+func TestFindingsOfCaseThatEndedLateAreRecheckedAtLaterOfficeClosure(t *testing.T) {
 	w := newOpinion(t, "expert")
 	w.do("08/05/2026 08:00")
 	closed := at("08/05/2026 09:00")

@@ -64,7 +64,7 @@ func TestHandlingEasyCasesBeforeOlderHardOnesIsReported(t *testing.T) {
 
 // As above, but the permits have reached the counter of the expert's own unit, and are neglected after they are sent
 // back for reissue.
-func TestAReissuedCaseQueuesAgainInItsUnit(t *testing.T) {
+func TestReissuedCaseCountsAsWaitingAgainWhenDetectingCherryPicking(t *testing.T) {
 	text, err := os.ReadFile("testdata/town/permit.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -126,7 +126,7 @@ func (w *town) neglectPermits(from string, eachEvening func(now time.Time)) {
 }
 
 // The pattern would show on the seventh day, but the quarter ends after five.
-func TestPatternsResetEachQuarter(t *testing.T) {
+func TestEvidenceOfCherryPickingDoesNotCarryOverToNextQuarter(t *testing.T) {
 	w := newTown(t)
 	w.neglectPermits("25/03/2026", func(time.Time) {})
 	w.offices("30/04/2026 17:00")

@@ -101,7 +101,7 @@ func TestDelayAfterDueDateIsAlsoCharged(t *testing.T) {
 }
 
 // The leader's share begins on 1 June at 08:00 and reaches eight hours at 17:00. No entry follows.
-func TestAShareIsReportedInThePeriodInWhichItBecomesLargeEnough(t *testing.T) {
+func TestOfficersDelayIsReportedInPeriodInWhichItReachesThreshold(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -245,7 +245,7 @@ func TestAVacancyIsAFindingOnlyIfThePostWasLeftUnfilled(t *testing.T) {
 
 // Nobody has the expert's role for two days, which are charged to the board. The findings of both units cite the same
 // entries.
-func TestTheDelaysOfTwoUnitsKeepTheirIDsAndAnswers(t *testing.T) {
+func TestOverdueFindingsOfTwoUnitsKeepIDsAndAnswersAsCaseProceeds(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.addBoard()
 	w.reorganise("01/05/2026 08:00", func(f *organisation.File) {
@@ -268,7 +268,7 @@ func TestTheDelaysOfTwoUnitsKeepTheirIDsAndAnswers(t *testing.T) {
 	wantHoursOverdue(t, w.findings(), "board 16", "expert 25", "leader 29.285555555555554")
 }
 
-func TestWithoutItsRelativesACaseHasNoFalseFinding(t *testing.T) {
+func TestCaseGetsNoFalseFindingWhenRelatedCasesJournalIsUnavailable(t *testing.T) {
 	// The expert is 2 hours over. Whether that is a fifth of the delay depends on the opinion, whose journal is not
 	// available.
 	w := newWorld(t, "papers", standard(t))
@@ -288,7 +288,7 @@ func TestWithoutItsRelativesACaseHasNoFalseFinding(t *testing.T) {
 	}
 }
 
-func TestASurveyAppliesTheRulingsAfterItsPeriod(t *testing.T) {
+func TestPeriodReportAppliesManagersRulingsMadeAfterPeriodEnds(t *testing.T) {
 	w := lateForSigning(t)
 	w.do("28/05/2026 09:00 leader sign")
 	w.entries = withRuling(w.entries, "15/07/2026 09:00", "11/05/2026 08:00", "15/05/2026 17:00")
@@ -296,7 +296,7 @@ func TestASurveyAppliesTheRulingsAfterItsPeriod(t *testing.T) {
 }
 
 // The appraiser has used 127 hours of 104 when the case is voided.
-func TestASurveyLinksAReplacementToItsVoidedCase(t *testing.T) {
+func TestPeriodReportOnReplacementCaseIncludesDelayAndRulingsOfVoidedCase(t *testing.T) {
 	w := claimedPermit(t)
 	w.void("25/05/2026 16:00", "appraiser")
 	w.replace("25/05/2026 16:00")
@@ -308,7 +308,7 @@ func TestASurveyLinksAReplacementToItsVoidedCase(t *testing.T) {
 }
 
 // The cases are finished a page at a time, long before the log reaches the ruling on the first of them.
-func TestASurveyReadsAheadForTheCasesThatItDoesNotKeep(t *testing.T) {
+func TestPeriodReportReadsAheadToApplyLaterRulingsToFinishedCases(t *testing.T) {
 	const cases = 600
 	w := lateForSigning(t)
 	w.do("28/05/2026 09:00 leader sign")

@@ -115,7 +115,7 @@ func summarise(found []view.Finding) string {
 	return strings.Join(words, " ")
 }
 
-func TestTransferIsJudgedOnlyInItsOwnCase(t *testing.T) {
+func TestLateTransferIsReportedInTransferredCaseNotInItsSuccessor(t *testing.T) {
 	const transfers = " lea case.transfer district=south reason"
 	for _, c := range []struct{ name, story, want string }{
 		{"promptly", "2" + transfers, ""},
@@ -138,7 +138,7 @@ func TestTransferIsJudgedOnlyInItsOwnCase(t *testing.T) {
 	}
 }
 
-func TestTheMessageListsThePassesWithTheirReceivers(t *testing.T) {
+func TestBuckPassingMessageListsEachHandoverAndItsRecipient(t *testing.T) {
 	for _, c := range []struct {
 		lang        i18n.Lang
 		story, want string
@@ -161,7 +161,7 @@ func TestTheMessageListsThePassesWithTheirReceivers(t *testing.T) {
 }
 
 // Sam has the case for 1, 2 and 4 hours. Only the second return has nothing new recorded.
-func TestTheHoursCoverEveryListedPass(t *testing.T) {
+func TestBuckPassingFindingSumsHoldingTimeOfAllListedHandovers(t *testing.T) {
 	found := playMatter(t, "3 lea submit draft=2; 4 sam back reason; "+
 		"5 lea submit draft=3; 7 sam back reason; 9 lea submit; 13 sam back reason").passing(i18n.EN)
 
@@ -172,7 +172,7 @@ func TestTheHoursCoverEveryListedPass(t *testing.T) {
 	}
 }
 
-func TestTheAuditCountsEachPassOnce(t *testing.T) {
+func TestAuditCountsEachCaseOfBuckPassingOnce(t *testing.T) {
 	for story, want := range map[string]int64{
 		loopOfWards:  0,
 		misrouted:    0,
@@ -194,7 +194,7 @@ func TestTheAuditCountsEachPassOnce(t *testing.T) {
 	}
 }
 
-func TestARequestThatRelaysAnObjectionNamesNobody(t *testing.T) {
+func TestDocumentRequestSoonAfterOtherOfficesObjectionIsNotImproper(t *testing.T) {
 	const (
 		objection = "4 lea consult; 40 county/pat @object reason; "
 		asks      = " lea request lacks=plan reason"

@@ -30,7 +30,7 @@ func TestCaseEnteredByNextWorkingDayHasNoFinding(t *testing.T) {
 }
 
 // The three days for requesting documents run from the time of receipt. The finding names whoever used them up.
-func TestARequestForAttachmentsCountsFromTheReceipt(t *testing.T) {
+func TestDeadlineToRequestDocumentsCountsFromTimeOfReceipt(t *testing.T) {
 	const ask = " appraiser ask reason lacks=drawings"
 	for name, c := range map[string]struct {
 		story string
@@ -58,7 +58,7 @@ func TestARequestForAttachmentsCountsFromTheReceipt(t *testing.T) {
 }
 
 // By the time of receipt that is stated first, the case is due on Monday 11 May, the day of the request.
-func TestALaterReceiptRefutesARequestAtTheDeadline(t *testing.T) {
+func TestCorrectedTimeOfReceiptRemovesLastDayDocumentRequestFinding(t *testing.T) {
 	mistyped := newWorld(t, "papers", standard(t))
 	mistyped.play(`
 		11/05/2026 08:00 desk open
@@ -75,7 +75,7 @@ func TestALaterReceiptRefutesARequestAtTheDeadline(t *testing.T) {
 }
 
 // The case is due on Monday 11 May by either time of receipt.
-func TestASlightlyLaterReceiptExcusesNoRequestAtTheDeadline(t *testing.T) {
+func TestLastDayDocumentRequestFindingStaysIfCorrectionKeepsDueDate(t *testing.T) {
 	w := newWorld(t, "papers", standard(t))
 	w.play(`
 		04/05/2026 10:00 desk open

@@ -65,7 +65,7 @@ func TestADelayInAVoidedCaseIsChargedOnce(t *testing.T) {
 	}
 }
 
-func TestVoidAfterLateRunDoesNotChargeLastAssignee(t *testing.T) {
+func TestVoidingLateCaseChargesUnitThatOverranNotLastAssignee(t *testing.T) {
 	w := claimedPermit(t)
 	w.play(`
 		26/05/2026 09:00 appraiser2 ask reason lacks=title
@@ -89,7 +89,7 @@ func TestTheTimeUntilALateReplacementIsChargedToWhoeverVoided(t *testing.T) {
 }
 
 // With the closure, the appraiser's step is due on 22 May and the case on the 27th.
-func TestALateClosureReachesTheStepsOfAVoidedCase(t *testing.T) {
+func TestOfficeClosureEnteredLaterAlsoMovesStepDueDatesOfVoidedCase(t *testing.T) {
 	w := claimedPermit(t)
 	w.void("21/05/2026 16:00", "appraiser")
 	w.replace("21/05/2026 16:00")
@@ -102,7 +102,7 @@ func TestALateClosureReachesTheStepsOfAVoidedCase(t *testing.T) {
 }
 
 // The apology is owed by 22 May.
-func TestAVoidNeitherExcusesNorForgetsAnApology(t *testing.T) {
+func TestReplacementCaseInheritsOwedAndGivenApologiesOfVoidedCase(t *testing.T) {
 	w := claimedPermit(t)
 	w.void("25/05/2026 09:00", "appraiser")
 	w.replace("25/05/2026 09:00")
@@ -118,7 +118,7 @@ func TestAVoidNeitherExcusesNorForgetsAnApology(t *testing.T) {
 }
 
 // The case is due on 11 May, and the opinion on the 7th.
-func TestTheTimeOfAnOfficeThatWasAskedBeforeAVoidStaysWithIt(t *testing.T) {
+func TestWaitForOtherOfficeBeforeVoidIsNotChargedInReplacementCase(t *testing.T) {
 	w := newWorld(t, "papers", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -141,7 +141,7 @@ func backlogCase(t *testing.T, received string) *world {
 }
 
 // Counted from its opening, the case would be due on Monday 18 May at 17:00.
-func TestAVoidedBacklogCaseCountsOnlyIfItBecameLateHere(t *testing.T) {
+func TestVoidedBacklogCaseIsCountedOnlyIfItBecameLateAfterDataEntry(t *testing.T) {
 	for _, c := range []struct {
 		received, voided string
 		isCounted        bool
@@ -160,7 +160,7 @@ func TestAVoidedBacklogCaseCountsOnlyIfItBecameLateHere(t *testing.T) {
 	}
 }
 
-func TestTheReplacementOfABacklogCaseChargesNobodyWithTheBacklog(t *testing.T) {
+func TestReplacementOfBacklogCaseBlamesNobodyForDelayBeforeDataEntry(t *testing.T) {
 	for _, received := range []string{"20/04/2026", "04/05/2026"} { // late when it is entered, and due on that day
 		w := backlogCase(t, received)
 		w.void("11/05/2026 09:00", "expert")
@@ -171,7 +171,7 @@ func TestTheReplacementOfABacklogCaseChargesNobodyWithTheBacklog(t *testing.T) {
 	}
 }
 
-func TestAReplacementWhoseVoidedCaseCannotBeReadBlamesNoBystander(t *testing.T) {
+func TestLateReplacementCaseBlamesNobodyIfVoidedCaseCannotBeRead(t *testing.T) {
 	w := claimedPermit(t)
 	w.void("25/05/2026 09:00", "appraiser")
 	w.follow()

@@ -25,7 +25,7 @@ const (
 	loopOfWards  = "2 lea case.transfer district=south reason; 4 south/lea case.transfer district=north reason"
 )
 
-func TestLongRouteIsNoteWithoutPartyOrHours(t *testing.T) {
+func TestLongOrCircularRouteIsReportedAsNoteThatBlamesNobody(t *testing.T) {
 	for _, c := range []struct {
 		story, indicator, title string
 		inLoop                  int64
@@ -55,7 +55,7 @@ func TestLongRouteIsNoteWithoutPartyOrHours(t *testing.T) {
 	}
 }
 
-func TestFindingAboutForwardsGoesToTheCommonHead(t *testing.T) {
+func TestForwardingFindingIsListedForManagerAboveBothUnits(t *testing.T) {
 	const headForwards = loopOfUnits + "; 3 sam forward unit=roads reason"
 	for _, c := range []struct{ name, story, found, heads string }{
 		{"a misrouted case", misrouted, "", ""},
@@ -107,7 +107,7 @@ func TestHeadForwardsOnlyBetweenUnitsThatTheyOversee(t *testing.T) {
 	m.audit()
 }
 
-func TestForwardByCommonHeadWhoIsAMemberOfTheSenderIsNoPass(t *testing.T) {
+func TestForwardByManagerOfBothUnitsIsNotBuckPassingEvenAsMemberOfOne(t *testing.T) {
 	m := playMatter(t, loopOfUnits)
 	m.load(strings.Replace(fmt.Sprintf(wardOfMatter, "north"), "lou: [examiner]", "lou: [examiner], sam: [examiner]", 1))
 	m.play("3 sam forward unit=roads reason")
@@ -117,7 +117,7 @@ func TestForwardByCommonHeadWhoIsAMemberOfTheSenderIsNoPass(t *testing.T) {
 	}
 }
 
-func TestHeadCanAskAnOfficerWhoOnlyPassedTheCase(t *testing.T) {
+func TestManagerCanAskExplanationFromOfficerWhoOnlyForwardedOrReleasedCase(t *testing.T) {
 	for name, story := range map[string]string{
 		"forwarded":                    "25 lea forward unit=roads reason",
 		"released":                     "25 lea release",
@@ -129,7 +129,7 @@ func TestHeadCanAskAnOfficerWhoOnlyPassedTheCase(t *testing.T) {
 	}
 }
 
-func TestEachPasserAnswersSeparately(t *testing.T) {
+func TestAnswerToPingPongFindingSettlesOnlyAnsweringOfficersFinding(t *testing.T) {
 	// Lea gets the case with entry 1, and Ray with entry 3. The empty id lets the engine choose the finding.
 	for _, id := range []string{"", "ping-pong:3@roads/ray", "ping-pong:1"} {
 		m := playMatter(t, bothRepeated)
@@ -156,7 +156,7 @@ func TestEachPasserAnswersSeparately(t *testing.T) {
 	}
 }
 
-func TestNamedHeadsCannotClearEachOther(t *testing.T) {
+func TestManagersNamedInFindingCannotSettleItByAcceptingEachOthersAnswers(t *testing.T) {
 	// The answers are entries 8 and 9.
 	const answered = "1 hal assign officer=hal; 2 hal forward unit=roads reason; 3 ray forward unit=land reason; " +
 		"4 hal forward unit=roads reason; 5 ray forward unit=land reason; " +
@@ -172,7 +172,7 @@ func TestNamedHeadsCannotClearEachOther(t *testing.T) {
 	}
 }
 
-func TestHeadOfANamedUnitCannotClearTheOtherSide(t *testing.T) {
+func TestManagerOfBlamedUnitCannotSettleFindingAgainstOtherUnit(t *testing.T) {
 	// Lea and Lou each forward the case once, so Land is named as a unit. The answers are entries 8 and 9.
 	const answered = loopOfUnits + "; 3 hal assign officer=lou; 4 lou forward unit=roads reason; " +
 		"5 ray forward unit=land reason; 6 hal answer_finding reason; 7 ray answer_finding reason; " +

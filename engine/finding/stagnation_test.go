@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-func TestStagnationIsFoundAndHonestCounterpartsAreNot(t *testing.T) {
+func TestStagnantCasesGetFindingsButLegitimatelySlowCasesDoNot(t *testing.T) {
 	for _, c := range []struct {
 		name, indicator, story string
 		want                   []string
@@ -103,7 +103,7 @@ func TestStagnationIsFoundAndHonestCounterpartsAreNot(t *testing.T) {
 
 // The first step is 31 hours over, of which the first expert has 24. The second is 30 hours over, and the desk had it
 // for 32 of its 39 hours. Neither the second expert nor the leader is named.
-func TestOverdueNamesOnlyPartiesWithLargeShareOfOverrun(t *testing.T) {
+func TestOverdueFindingNamesOnlyPartiesThatCausedLargeShareOfDelay(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -229,7 +229,7 @@ func TestOngoingIdleCountsSameHoursAsBreakdown(t *testing.T) {
 
 // The step is due on 18 March. The whole unit falls ill with three days of it left, and has
 // those three days when it is back.
-func TestAStepThatRunsOutAtAVacantDeskIsNotIdle(t *testing.T) {
+func TestStepThatExpiresWhileWholeUnitIsOnLeaveGetsNoIdleFinding(t *testing.T) {
 	for until, want := range map[string][]string{"25/03/2026 16:00": nil, "26/03/2026 09:00": {"held appraiser/appraiser"}} {
 		w := newWorld(t, "permit", standard(t))
 		w.addBoard()

@@ -72,7 +72,7 @@ func TestSurveyFiltersByPeriodUnitAndProcedure(t *testing.T) {
 }
 
 // A leader can show that they had a late case for only two hours.
-func TestSurveyShowsHowLittleOfLateCaseOfficerHeld(t *testing.T) {
+func TestSurveySplitsLateCasesHoursBetweenSelectedUnitAndOthers(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 09:00"))
 	w.do("c", at("17/03/2026 09:00"), "expert", "submit")
@@ -162,7 +162,7 @@ func wanderTown(t *rapid.T, w *town) {
 
 // Every case of the period is in exactly one column for each kind of due date, and the procedures add up to the whole.
 // Neither the times of sweeps nor the order of unrelated cases in the log changes anything.
-func TestEveryCaseIsCountedOnce(t *testing.T) {
+func TestSurveyCountsEveryCaseInExactlyOneOutcomeColumn(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newTown(t)
 		wanderTown(rt, w)

@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-func TestTenthsRoundsValueAndRejectsPercentOfZero(t *testing.T) {
+func TestTenthsRoundsToOneDecimalAndRejectsPercentageOfZeroTotal(t *testing.T) {
 	for _, c := range []struct {
 		v    finding.Value
 		want int64

@@ -56,7 +56,7 @@ func wander(t *rapid.T, w *world, most int) {
 }
 
 // However a case wanders, each passer has one finding with an id of its own, and has sent the case away.
-func TestRandomRoutesNameOnlyPassersOnceEach(t *testing.T) {
+func TestRandomRoutingGivesAtMostOneFindingPerPartyThatPassedCaseOn(t *testing.T) {
 	passes := []string{"forward", "not_ours", "answer", "send_back", "redo", "release"}
 	named := 0
 	rapid.Check(t, func(r *rapid.T) {

@@ -32,7 +32,7 @@ func TestParseSplitsBilingualTextAndRejectsMalformed(t *testing.T) {
 	}
 }
 
-func TestAnUnknownLanguageGivesEnglish(t *testing.T) {
+func TestTextFallsBackToEnglishForUnknownLanguage(t *testing.T) {
 	text := i18n.Text{VI: "Ký", EN: "Sign"}
 	if text.In("fr") != "Sign" || text.In("") != "Ký" || text.In("vi-VN") != "Ký" || text.In(i18n.EN) != "Sign" {
 		t.Errorf("In: %q, %q", text.In("fr"), text.In(i18n.EN))

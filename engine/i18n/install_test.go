@@ -78,7 +78,7 @@ func TestInstalledCatalogueChangesOnlyDisplayedText(t *testing.T) {
 
 const frenchSunday = "msgid \"\"\nmsgstr \"Language: fr\\n\"\nmsgid \"Sunday\"\nmsgstr \"dimanche\"\n"
 
-func TestComposeAppliesCataloguesOnlyToWhatIsShown(t *testing.T) {
+func TestComposedTextUsesInstalledCataloguesForDisplayButNotForString(t *testing.T) {
 	install(t, frenchSunday, vietnameseHeader+"msgid \"Sunday\"\nmsgstr \"chúa nhật\"\n")
 	text := Compose(func(in func(Text) string) string { return strings.ToUpper(in(T("Sunday"))) })
 	expect(t, text.String(), "CHỦ NHẬT | SUNDAY")
@@ -86,7 +86,7 @@ func TestComposeAppliesCataloguesOnlyToWhatIsShown(t *testing.T) {
 	expect(t, text.In("fr"), "DIMANCHE")
 }
 
-func TestAddedLanguageParsesNumbersThatItFormats(t *testing.T) {
+func TestNumberFormattedInInstalledLanguageParsesBack(t *testing.T) {
 	install(t, frenchSunday)
 	got, _ := ParseNumber(Number("1250").In("fr"), "fr")
 	expect(t, got, "1250")
@@ -102,13 +102,13 @@ func TestTextStaysUsableAfterCataloguesAreReplaced(t *testing.T) {
 	expect(t, text.In(VI), "Đăng nhập!")
 }
 
-func TestTheFirstCataloguePrevails(t *testing.T) {
+func TestFirstInstalledCatalogueWinsWhenTwoTranslateSameMessage(t *testing.T) {
 	install(t, vietnameseHeader, signIn, strings.Replace(signIn, "Vào", "Mở", 1))
 	expect(t, T("Sign in").In(VI), "Vào")
 	expect(t, T("%s!", T("Sign in")).In(VI), "Vào!")
 }
 
-func TestAnUnknownEntryChangesNoName(t *testing.T) {
+func TestVerbatimTextIsNotTranslatedByMatchingCatalogueEntry(t *testing.T) {
 	own := T("Ambridge")
 	install(t, vietnameseHeader+"msgid \"Ambridge\"\nmsgstr \"Cầu Am\"\n")
 	expect(t, Verbatim("Ambridge").In(VI), "Ambridge")

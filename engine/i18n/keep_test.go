@@ -17,7 +17,7 @@ import (
 
 // Vietnamese belongs in the catalogue. Outside tests and the simulated city, code may have it only under a comment
 // i18n:keep that gives one of three reasons.
-func TestVietnameseInCodeHasAReason(t *testing.T) {
+func TestVietnameseTextInSourceCodeNeedsKeepCommentWithReason(t *testing.T) {
 	root := os.DirFS("../..")
 	check(t, fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
@@ -143,7 +143,7 @@ func needsKeep(node ast.Node) bool {
 	return false
 }
 
-func TestPlantedVietnameseIsFound(t *testing.T) {
+func TestSourceCheckReportsVietnameseTextWithoutKeepComment(t *testing.T) {
 	const clause = "package a\n"
 	for _, c := range []struct{ name, file, source, want string }{
 		{"a literal", "a.go", clause + `var a = "hồ sơ"`, "a.go:2: move"},

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/loop"
 )
 
-func TestReturnsNumbersHandoversThatSendCaseBack(t *testing.T) {
+func TestRepeatedSendBacksBetweenSameTwoPartiesAreNumberedInSequence(t *testing.T) {
 	// "ab" hands over from a to b, and "ab!" also sends back.
 	for text, want := range map[string][]int{
 		"ab!":             {0},

@@ -114,7 +114,7 @@ func TestApplicantOfDuplicateIsNotifiedOfOtherReceipt(t *testing.T) {
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "đã hủy", "một giấy tiếp nhận khác")
 }
 
-func TestTheReplacementOfAVoidedCaseIsAnnounced(t *testing.T) {
+func TestApplicantIsNotifiedWhenVoidedCaseIsReplaced(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	voided := c.OpenWithContact(citizen)
 	c.correct(voided, engine.Void, "an")
@@ -314,7 +314,7 @@ func TestARejectedMessageDoesNotBlockTheNext(t *testing.T) {
 	}
 }
 
-func TestAResultThatWasNeverCollectedIsNoLongerOffered(t *testing.T) {
+func TestApplicantIsNotifiedAgainWhenPeriodToCollectResultExpires(t *testing.T) {
 	c := cityOfApplicants(t, Replaced(ProcedureTexts["permit"], "within: 5 days", "within: 35 days"))
 	id := c.OpenWithContact(citizen)
 	c.Act(id, "pass", "an")
@@ -364,7 +364,7 @@ func withoutSender(t *testing.T, s store.Store) *notifyingCity {
 	return &notifyingCity{City: OpenCity(t, engine.Config{Store: s, Plugins: []engine.Plugin{notification.New(notification.Config{})}})}
 }
 
-func TestTheApprovalCountsTheNotificationsThatWereWaiting(t *testing.T) {
+func TestApprovalPreviewOfRestoredBackupCountsUnsentNotifications(t *testing.T) {
 	c := cityOfApplicants(t, endsAtSigning)
 	notified, parked, unread := c.OpenWithContact(citizen), c.OpenWithContact(citizen), c.OpenWithContact(citizen)
 	grant := func(id string) {
@@ -385,7 +385,7 @@ func TestTheApprovalCountsTheNotificationsThatWereWaiting(t *testing.T) {
 	c.expect(20*time.Minute, "applicant:result applicant:result")
 }
 
-func TestADeferredNotificationIsShownFromItsFirstFailure(t *testing.T) {
+func TestUndeliveredNotificationIsShownAfterFirstFailureAndAlertsAfterOneDay(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	id := c.OpenWithContact("later@home.example")
 	c.Act(id, "request", "an")
@@ -446,7 +446,7 @@ type spreadStore struct{ *storetest.Faulty }
 
 func (spreadStore) MixesDistricts() bool { return false }
 
-func TestARequestIsNotCalledOffBecauseItsDistrictIsDown(t *testing.T) {
+func TestApplicantGetsNoCancellationOfRequestWhileChildCasesDistrictIsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		s, outbox := spreadStore{storetest.NewFaulty(memory.New(memory.Config{}))}, new(Outbox)
@@ -501,7 +501,7 @@ func (s damagedJournal) Load(ctx context.Context, keys []store.Key) ([]store.Loa
 	return cases, err
 }
 
-func TestADamagedCaseDoesNotPreventTheApproval(t *testing.T) {
+func TestApprovalPreviewOfRestoredBackupSkipsCorruptCase(t *testing.T) {
 	c := cityOfApplicants(t, endsAtSigning)
 	damaged, sound := c.OpenWithContact(citizen), c.OpenWithContact(citizen)
 	c.expect(10*time.Minute, "") // until the subscription has run, no entry counts as unread

@@ -65,7 +65,7 @@ func (c *notifyingCity) wantHeadline(id string) (outbound.Notification, string) 
 	return sent[0], page.Message
 }
 
-func TestTheHeadlineApologisesAndGivesTheNewDate(t *testing.T) {
+func TestDelayNotificationApologisesAndGivesNewDueDateWithoutInternalReason(t *testing.T) {
 	c := newNotifyingCity(t, withDelivery, nil)
 	id := c.openWithContact("desk")
 	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestEveryReminderOfACaseIsSent(t *testing.T) {
+func TestNotificationIncludesEveryReminderForSameCase(t *testing.T) {
 	c := &view.Case{ID: "1", Number: "ward-260302-0001"}
 	n := workNotification{items: []workItem{
 		{Topic: view.TopicReminder, Case: c, Remark: "Chi asks"},

@@ -38,7 +38,7 @@ func summary(f *organisation.File) (lines []string) {
 
 // Merging a planned edit into a file that was edited meanwhile must equal applying the planned edit after the other
 // one.
-func TestMergeEqualsApplyingEditsInSequence(t *testing.T) {
+func TestThreeWayMergeEqualsApplyingEditsInSequence(t *testing.T) {
 	edits := []func(*organisation.File){
 		func(f *organisation.File) { f.SetPost("desk", "em", []string{"clerk"}) },
 		func(f *organisation.File) { f.SetPost("desk", "gam", []string{"surveyor", "signer"}) },
@@ -117,7 +117,7 @@ func TestMergeDoesNotRestoreDroppedProcedure(t *testing.T) {
 	}
 }
 
-func TestARoleThatOneFileRemovesKeepsTheUnitThatTheOtherGivesIt(t *testing.T) {
+func TestMergeKeepsUnitAddedToRoleThatOtherSideRemoved(t *testing.T) {
 	bound := func(units ...string) *organisation.File {
 		f := twoUnits()
 		if len(units) > 0 {

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-func TestHeadsOverEscalatesToHeadWhoCanAct(t *testing.T) {
+func TestEscalationGoesToNearestCommonUnitHeadWhoCanAct(t *testing.T) {
 	unit := func(id, parent, head string) organisation.Unit {
 		return organisation.Unit{ID: id, Parent: parent, Head: head, Officers: []organisation.Officer{{ID: id + "-clerk"}, {ID: id + "-head"}}}
 	}

@@ -62,7 +62,7 @@ func timeline(t *testing.T, at string, f *organisation.File) *organisation.Timel
 	return line
 }
 
-func TestViewTakesEffectJustAfterItsRecord(t *testing.T) {
+func TestOrganisationChangeTakesEffectJustAfterItsTimestamp(t *testing.T) {
 	at := instant("2026-03-02T01:00:00Z")
 	line := timeline(t, "2026-03-02T01:00:00Z", ward())
 	for _, c := range []struct {
@@ -153,7 +153,7 @@ func TestTimelineRejectsOutOfOrderChanges(t *testing.T) {
 
 // For two random files, Diff leads from the facts of one to those of the other, and is
 // empty only if they are equal.
-func TestDiffLeadsFromOneFileToTheOther(t *testing.T) {
+func TestApplyingDiffToFirstOrganisationFileGivesSecond(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := draw(t, "a").Facts(), draw(t, "b").Facts()
 		changes := organisation.Diff(a, b)

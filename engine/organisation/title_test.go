@@ -2,7 +2,7 @@ package organisation
 
 import "testing"
 
-func TestAbbreviatedUnitsAreRecognised(t *testing.T) {
+func TestAbbreviatedUnitTitleMatchesFullTitle(t *testing.T) {
 	for titles, want := range map[[2]string]bool{
 		{"P. KT,HT&ĐT", "Phòng Kinh tế, Hạ tầng và Đô thị"}:   true,
 		{"Phòng Kinh tế", "Phòng Kinh tế, Hạ tầng và Đô thị"}: true,

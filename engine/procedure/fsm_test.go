@@ -121,7 +121,7 @@ func TestMachineIsSafeForManyCallersAtOnce(t *testing.T) {
 	callers.Wait()
 }
 
-func TestEachFSMIsANewCopy(t *testing.T) {
+func TestFSMMethodReturnsIndependentCopyOnEachCall(t *testing.T) {
 	m, _ := Compile(permit(), children)
 	first, _ := m.Next("", OpenEvent, 0)
 	f := m.FSM()

@@ -53,7 +53,7 @@ states:
   withdrawn: {title: Withdrawn, outcome: withdrawn}
 `
 
-func TestPathsFollowTheOrderOfTheFile(t *testing.T) {
+func TestStepsAndSidePathsAreNumberedInFileOrder(t *testing.T) {
 	machine, def, diags := source.Procedure("winding.yaml", []byte(winding), nil)
 	if machine == nil {
 		t.Fatalf("Procedure gave no machine: %v", diags)
@@ -85,7 +85,7 @@ func TestPathsFollowTheOrderOfTheFile(t *testing.T) {
 	}
 }
 
-func TestTheUsualBranchOfAReissueComesFirst(t *testing.T) {
+func TestDefaultBranchOfReissueTransitionIsListedFirst(t *testing.T) {
 	const reissue = "      reissue: {title: Reissue, choose: [{when: data.is_large, to: visit}, {to: sign}]}\n"
 	file := strings.Replace(winding, "      grant:", reissue+"      grant:", 1)
 	machine, def, diags := source.Procedure("winding.yaml", []byte(file), nil)

@@ -138,7 +138,7 @@ func TestBottleneckCountsOnlyOverrunOfLateCases(t *testing.T) {
 
 // The case is late in March, and its summary was written at 09:00. The desk's overrun is 41 hours then, and 43 at
 // 11:00.
-func TestTheMonthsOfABottleneckCountAnOpenCaseAsOfNow(t *testing.T) {
+func TestMonthlyBottleneckFiguresCountOverrunOfOpenCaseUpToNow(t *testing.T) {
 	c := overviewCity(t)
 	c.OpenNow()
 	Must(t, c.Advance(t.Context(), march(11, 9)))
@@ -153,7 +153,7 @@ func TestTheMonthsOfABottleneckCountAnOpenCaseAsOfNow(t *testing.T) {
 }
 
 // The desk is 41 hours over when it passes on the case, which is late by then. The office then adds 73 of its own.
-func TestTimeLostAfterTheDueDateCountsToo(t *testing.T) {
+func TestStepOverrunAfterCasesDueDateIsStillAttributedToUnit(t *testing.T) {
 	c := overviewCity(t)
 	id := c.OpenNow()
 	c.MustDo(id, "pass", "an", march(11, 9))
@@ -206,7 +206,7 @@ func TestAUnitKeepsItsFiguresUnderANewTitle(t *testing.T) {
 	}
 }
 
-func TestPraiseNeedsTwentyStepsAndNoFinding(t *testing.T) {
+func TestOverviewPraisesUnitOnlyWithTwentyStepsAndNoFinding(t *testing.T) {
 	c := overviewCity(t)
 	expect := func(when string, want ...string) {
 		t.Helper()

@@ -16,7 +16,7 @@ import (
 )
 
 // A report on March depends on cases that were opened and ended in May, whether or not they have summaries yet.
-func TestLaterCasesCorrectAPastPeriod(t *testing.T) {
+func TestCaseCorrectionsInLaterMonthUpdateReportOnEarlierMonth(t *testing.T) {
 	ctx := t.Context()
 	c := VirtualCity(t)
 	voided := c.Open("").Case

@@ -161,7 +161,7 @@ func TestProcedureMapSumsStateVisitsAndCountsOpenCasesOnlyToday(t *testing.T) {
 }
 
 // A case that belongs to no period yet has the day number 0, which must not be mistaken for 1 January 1970.
-func TestACaseThatDoesNotCountYetIsInNoPastPeriod(t *testing.T) {
+func TestProcedureMapDoesNotCountUndatedOpenCaseIn1970(t *testing.T) {
 	m := newKioskMarket(t)
 	m.fileKiosks(9, 1)
 	m.wantMap("1969-W01..2026-W10",

@@ -87,7 +87,7 @@ func TestWeeksCountUnfinishedWork(t *testing.T) {
 	}
 }
 
-func TestAWeekKeepsItsOverdueCasesAtTheInstantOfItsEnd(t *testing.T) {
+func TestWeeklyFiguresIncludeOverdueCasesWhenQueriedExactlyAtEndOfWeek(t *testing.T) {
 	c, _ := threeWeeks(t)
 	Must(t, c.Advance(t.Context(), march(23, 0)))
 
@@ -208,7 +208,7 @@ func TestAConfidentialCaseIsInNoWeekAndNoQueue(t *testing.T) {
 	}
 }
 
-func TestBadWeeksAreRefusedAndQueuesAreForOneDistrict(t *testing.T) {
+func TestOverviewRejectsInvalidWeeksAndOmitsQueuesForSeveralDistricts(t *testing.T) {
 	c, _ := threeWeeks(t)
 	for period, district := range map[view.Period]string{"2025-W53": "ward", "2026-W11..2026-W10": "ward"} {
 		_, err := report.For(c.InDistrict(district)).Overview(t.Context(), report.OverviewQuery{Period: period})

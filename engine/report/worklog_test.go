@@ -176,7 +176,7 @@ func TestWorkLogChargesOfficerWhoDelayedCaseNotWhoFinishedIt(t *testing.T) {
 }
 
 // The case is overdue on 16 March, and gets no entry after that.
-func TestAShelvedCaseIsInTheLogOfTheMonthOfItsLastSpan(t *testing.T) {
+func TestIdleOverdueCaseAppearsOnlyInWorkLogOfCurrentMonth(t *testing.T) {
 	m := newMarket(t, "")
 	id := m.receive(on(3, 9, 9), "").Case
 	m.MustDo(id, engine.Claim, "gam", on(3, 9, 9))
@@ -245,7 +245,7 @@ func TestUndoneEndingDoesNotCountAsFinishedWork(t *testing.T) {
 }
 
 // Gấm has kept a case for four days when it is voided. It is replaced only in the next month.
-func TestAVoidedCaseAndItsReplacementListTheirTimeOnce(t *testing.T) {
+func TestWorkLogCountsTimeOfVoidedCaseOnceAfterItIsReplaced(t *testing.T) {
 	m := newMarket(t, "")
 	voided := m.receive(on(3, 23, 9), "")
 	m.MustDo(voided.Case, engine.Claim, "gam", on(3, 23, 9))

@@ -20,7 +20,7 @@ func checkTime(t *testing.T, what string, got, want time.Time) {
 	}
 }
 
-func TestChangesRebuildATimerWithoutACalendar(t *testing.T) {
+func TestReplayingRecordedChangesRebuildsTimerWithoutCalendar(t *testing.T) {
 	counter := sla.Counter{Calendar: office()}
 	terms := sla.Terms{Target: workingHours(8)}
 	var timer, replayed sla.Timer
@@ -103,7 +103,7 @@ func (f fieldDates) FieldDue(field string, _ calendar.Ending) (time.Time, error)
 	return f[field], nil
 }
 
-func TestADateThatPassesInAPauseIsDueAtTheResumption(t *testing.T) {
+func TestTimerWhoseFixedDatePassesWhilePausedIsDueOnResume(t *testing.T) {
 	counter := sla.Counter{Calendar: office(), Fields: fieldDates{"hearing": march(4, 17)}}
 	var timer sla.Timer
 
@@ -115,7 +115,7 @@ func TestADateThatPassesInAPauseIsDueAtTheResumption(t *testing.T) {
 	checkTime(t, "Due after Resume", timer.Due, march(6, 10))
 }
 
-func TestAnExtensionHidesNoDelay(t *testing.T) {
+func TestTimerExtendedAfterItsDueTimeStillCountsAsLate(t *testing.T) {
 	counter := sla.Counter{Calendar: office()}
 	for hour, want := range map[int]bool{12: false, 13: true} {
 		var timer sla.Timer

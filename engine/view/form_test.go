@@ -69,7 +69,7 @@ func TestBoundWithoutSchemaKeywordGoesIntoDescription(t *testing.T) {
 	}, "required": [], "additionalProperties": false}`)
 }
 
-func TestASchemaReadsBackIntoItsForm(t *testing.T) {
+func TestFormRoundTripsThroughJSONSchema(t *testing.T) {
 	schema, err := json.Marshal(everyKeyword)
 	if err != nil {
 		t.Fatal(err)

@@ -96,7 +96,7 @@ func TestTheReferenceListsEveryBuiltinAndObstacle(t *testing.T) {
 	}
 }
 
-func TestTheReferenceListsEveryEntry(t *testing.T) {
+func TestReferenceListsEveryJournalEntryKindAndField(t *testing.T) {
 	section, rows := reference(t, "Entries")
 	want := map[string][]string{}
 	for _, kind := range matches(`\w +Kind = "(\w+)"`, readAll(t, "../journal/*.go")) {

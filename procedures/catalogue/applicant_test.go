@@ -44,7 +44,7 @@ func TestAnApplicantGetsHelpWithEveryQuestion(t *testing.T) {
 	}
 }
 
-func TestEveryOfferCanRecordAnIncompleteApplication(t *testing.T) {
+func TestEveryOnlineProcedureCanRequestMissingDocumentsInFirstState(t *testing.T) {
 	for _, m := range machines(t) {
 		if slices.Contains(m.Open.By, procedure.ByApplicant) && !decider.MayOpenIncomplete(m) {
 			t.Errorf("%s has no supplement request in its first state", m.Name)
@@ -73,7 +73,7 @@ func TestAnOfficerChecksEveryProofOfPayment(t *testing.T) {
 
 // Each procedure that applicants can open is filed with different values in each field of its form, and then accepted.
 // The due dates may differ only for fields that are marked as the applicant's, and must differ for those in want.
-func TestAnApplicantMovesTheDueDateOnlyWithTheirOwnFields(t *testing.T) {
+func TestOnlyFieldsMarkedAsApplicantsLetApplicantChangeDueDate(t *testing.T) {
 	testenv.NeedFull(t)
 
 	want := []string{"civil-status-correction.kind", "death-bundle.wants_survivor_benefit"}

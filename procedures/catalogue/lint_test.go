@@ -31,7 +31,7 @@ var warned = map[string][]string{
 	"house-construction-permit.yaml": {"C35"},
 }
 
-func TestCatalogueIsSound(t *testing.T) {
+func TestCatalogueProceduresCompileWithOnlyExpectedWarnings(t *testing.T) {
 	for _, file := range procedures(t) {
 		t.Run(file, func(t *testing.T) {
 			b, err := os.ReadFile(file)
@@ -187,7 +187,7 @@ func TestEveryProcedureHasAScenario(t *testing.T) {
 }
 
 // Every procedure that a desk receives ends as the template does, whether it follows the template or is written out.
-func TestEveryProcedureEndsTheSameWay(t *testing.T) {
+func TestEveryDeskProcedureSignsAndHandsOverResultsLikeOneStopTemplate(t *testing.T) {
 	takes := func(trans *procedure.Transition, names ...string) bool {
 		return !slices.ContainsFunc(names, func(name string) bool {
 			return !slices.Contains(trans.Needs, procedure.Need{Name: name, Optional: true})
@@ -253,7 +253,7 @@ func TestAWrongResultCanBeReissued(t *testing.T) {
 }
 
 // Divisions are named as imported tables name them, so that a ward binds each of them once.
-func TestDivisionsAreRanksOfBodies(t *testing.T) {
+func TestRoleNamesUseOnlyKnownDepartmentSuffixes(t *testing.T) {
 	bodies := []string{"", "kinh_te", "van_hoa_xa_hoi", "van_phong", "van_phong_dang_ky", "chu_tri", "phoi_hop"}
 	for _, m := range machines(t) {
 		for _, r := range m.Roles {

@@ -126,7 +126,7 @@ func TestEverySampleDistrictCanRunEveryProcedure(t *testing.T) {
 
 // Every sample district binds the roles auditor and administrator to the city's offices, and to no unit of another
 // ward.
-func TestWardsDelegateOnlyToTheCity(t *testing.T) {
+func TestWardsDelegateAuditorAndAdministratorRolesOnlyToCityOffices(t *testing.T) {
 	files, _ := samples(t)
 	for name, f := range files {
 		for _, role := range []string{organisation.Auditor, organisation.Administrator} {
@@ -139,7 +139,7 @@ func TestWardsDelegateOnlyToTheCity(t *testing.T) {
 }
 
 // Duties that must be separated have two people to do them.
-func TestSeparatedDutiesHaveTwoOfficers(t *testing.T) {
+func TestShippedDistrictsHaveTwoOfficersWhereSeparationOfDutiesApplies(t *testing.T) {
 	files, all := samples(t)
 	for name, f := range files {
 		for _, m := range all {

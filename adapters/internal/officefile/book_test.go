@@ -21,7 +21,7 @@ func workbookOf(t testing.TB, sheets int, name, shared, content string) string {
 	})
 }
 
-func TestSizeLimitAppliesToWholeFile(t *testing.T) {
+func TestSizeLimitCountsAllSheetsAndCellsOfFileTogether(t *testing.T) {
 	const (
 		xml       = `<Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">`
 		row       = `<row><c><v>1</v></c></row>`
@@ -61,7 +61,7 @@ func TestLongSheetNameIsTruncated(t *testing.T) {
 	}
 }
 
-func TestSizeLimitAppliesToWholeBinaryWorkbook(t *testing.T) {
+func TestXLSWorkbookWithTooManySheetsRangesOrContinuationRecordsIsRejected(t *testing.T) {
 	record := func(id int, words ...int) (data []byte) {
 		for _, word := range slices.Concat([]int{id, 2 * len(words)}, words) {
 			data = binary.LittleEndian.AppendUint16(data, uint16(word))

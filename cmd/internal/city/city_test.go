@@ -61,7 +61,7 @@ func samples(t *testing.T) []city.File {
 	return files
 }
 
-func TestTheSameSeedGivesTheSameJournals(t *testing.T) {
+func TestSimulationWithSameSeedProducesIdenticalJournals(t *testing.T) {
 	testenv.NeedFull(t)
 	_, first, stats := simulate(t, 1, 1, samples(t), procedures.Load)
 	_, again, _ := simulate(t, 1, 1, samples(t), procedures.Load)

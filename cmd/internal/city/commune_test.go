@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-func TestTheDemoHasAPraisedCommuneAndALateOne(t *testing.T) {
+func TestDemoOverviewPraisesOneCommuneAndRanksAnotherAsMostOftenLate(t *testing.T) {
 	testenv.NeedFull(t)
 	files, err := city.DemoDistricts(city.DemoSize())
 	must(t, err)

@@ -13,7 +13,7 @@ import (
 )
 
 // The two weeks run from Monday 30 November until 15:00 on Friday 11 December.
-func TestACaseBouncesBetweenAWardAndTheLandOffice(t *testing.T) {
+func TestDemoIncludesOneCaseLoopingBetweenWardAndLandOffice(t *testing.T) {
 	files, err := city.DemoDistricts(1) // the second ward then has no other case
 	must(t, err)
 	config := city.Config{Store: memory.New(memory.Config{Virtual: true}), Seed: 1, Weeks: 2, Daily: 1}

@@ -57,7 +57,7 @@ func TestForeignDatabaseAddressIsNotTreatedAsSQLiteFile(t *testing.T) {
 	}
 }
 
-func TestWrongAttachmentFolderErrorKeepsItsOwnHint(t *testing.T) {
+func TestHintForReturnsErrorsOwnHintForWrongAttachmentFolder(t *testing.T) {
 	err := errs.New(errs.ErrInvalid, "the attachments of this database are not in this folder or bucket").
 		WithHint("all servers of one database must use the same folder or bucket for attachments").
 		About(errs.NounDocument)

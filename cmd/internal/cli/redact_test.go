@@ -7,7 +7,7 @@ import (
 )
 
 // The store accepts a list of hosts that package url does not, and the driver's error quotes such an address.
-func TestAnAddressThatCannotBeParsedIsRedactedInAnError(t *testing.T) {
+func TestPasswordIsRedactedFromErrorQuotingUnparsableDatabaseURL(t *testing.T) {
 	const db = "postgres://an:top'secret@one:5432,two/d"
 	pool, err := sql.Open("postgres", db+"?binary_parameters=yes")
 	if err == nil {

@@ -85,7 +85,7 @@ func TestSettingsReportAllErrorsAtOnce(t *testing.T) {
 	}
 }
 
-func TestTheLanguageVariableMayNameALocale(t *testing.T) {
+func TestLanguageEnvironmentVariableAcceptsFullLocaleName(t *testing.T) {
 	if _, err := configured(t, "", map[string]string{"MOTCUA_LANG": "en_US.UTF-8"}); err != nil {
 		t.Error(err)
 	}

@@ -17,7 +17,7 @@ import (
 
 // The detectors, which are also used on motcua's journals, must find ping-pong in exactly the cases in which the
 // figures count a sequence A-B-A. The events cited as evidence must show that sequence.
-func TestFindingsAgreeWithFigures(t *testing.T) {
+func TestPingPongFindingsAppearInExactlyCasesWhereStatisticsCountPingPong(t *testing.T) {
 	cal, err := procedures.Calendar("weekdays")
 	if err != nil {
 		t.Fatal(err)

@@ -61,7 +61,7 @@ func TestNewestFirstLogProducesNoFalseReturns(t *testing.T) {
 }
 
 // The newest case comes first in the file, and all its events have one date.
-func TestSameDayEventsAreOrderedByDirectionOfLog(t *testing.T) {
+func TestSameDayEventsAreReversedWhenLogIsNewestFirst(t *testing.T) {
 	rows := append(straightCase("old"), "new,2026-03-05,Desk", "new,2026-03-05,Land")
 	slices.Reverse(rows)
 
@@ -71,7 +71,7 @@ func TestSameDayEventsAreOrderedByDirectionOfLog(t *testing.T) {
 	}
 }
 
-func TestLogIsNotReversedWithoutCause(t *testing.T) {
+func TestLogIsNotReversedForOneBackwardCaseOrWhenFileOrderIsRequested(t *testing.T) {
 	oneBackwards := append([]string{"odd,2026-03-03,Land", "odd,2026-03-02,Desk"}, straightCase("1")...)
 	if figures, _ := handoversOf(t, oneBackwards, eventlog.AnalysisOptions{}); figures.IsNewestFirst {
 		t.Error("one case that is out of order reversed the whole log")

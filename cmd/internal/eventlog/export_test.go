@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-func TestTheExportsOfACityAreValid(t *testing.T) {
+func TestEventLogsExportedFromDemoCityPassValidation(t *testing.T) {
 	testenv.NeedFull(t)
 	check := func(err error) {
 		t.Helper()

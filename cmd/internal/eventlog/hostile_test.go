@@ -52,7 +52,7 @@ func packed(t *testing.T, r io.Reader) []byte {
 
 const good = `<log><trace><string key="concept:name" value="a"/><event><string key="concept:name" value="x"/></event></trace></log>`
 
-func TestHostileFilesAreRefused(t *testing.T) {
+func TestXESReaderRejectsMalformedAndMaliciousFiles(t *testing.T) {
 	testenv.NeedFull(t)
 	whole := packed(t, strings.NewReader(strings.Repeat(" ", 5000)+good))
 	changed := bytes.Clone(whole)

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-func TestInstantParsesValidTimestampsAndRejectsOthers(t *testing.T) {
+func TestTimestampParserAcceptsValidTimestampsAndRejectsMalformedOnes(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"2011-10-11T13:45:40.276+02:00", "2011-10-11T11:45:40.276Z"},
 		{"2011-10-11 13:45:40.276+0200", "2011-10-11T11:45:40.276Z"},

@@ -237,7 +237,7 @@ func figuresOfOverview(doc *report.City) map[string]int {
 	return figures
 }
 
-func TestTheOverviewEqualsACountOfTheExportedLog(t *testing.T) {
+func TestOverviewFiguresMatchCountsFromExportedEventLog(t *testing.T) {
 	ctx := t.Context()
 	check := func(err error) {
 		t.Helper()

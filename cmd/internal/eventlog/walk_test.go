@@ -83,7 +83,7 @@ func alternates(visits []unit) bool {
 }
 
 // One Walk is reused for several cases, and is fed one event at a time. It must agree with naiveWalkStats on each case.
-func TestWalkMatchesNaiveImplementation(t *testing.T) {
+func TestStreamingHandoverStatisticsMatchNaiveImplementation(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var w eventlog.Walk
 		for range rapid.IntRange(1, 4).Draw(t, "cases") {
@@ -107,7 +107,7 @@ func TestWalkMatchesNaiveImplementation(t *testing.T) {
 	})
 }
 
-func TestWalkReportsHandoversAndPingPongPerVisit(t *testing.T) {
+func TestWalkEnterReportsHandoverAndPingPongForEachUnitVisited(t *testing.T) {
 	var w eventlog.Walk
 	w.Enter(3) // left over from an earlier case
 	w.Begin()

@@ -217,7 +217,7 @@ func asOCEL(id string, attrs []Attribute) []Attribute {
 }
 
 // Invalid names that become equal in JSON are declared once.
-func TestNamesThatCollideInJSONAreDeclaredOnce(t *testing.T) {
+func TestOCELWriterDeclaresInvalidUTF8NamesOnceWhenTheyCollideInJSON(t *testing.T) {
 	var b bytes.Buffer
 	w := newOCELWriter(&b, spool(t), objectKey{"org:group", "office", "assignee"})
 	trace := &Trace{Attrs: []Attribute{{Key: "concept:name", Text: "1"}}}

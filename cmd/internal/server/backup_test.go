@@ -125,7 +125,7 @@ func TestBackupRunsNightlyAndRetriesAfterFailure(t *testing.T) {
 	}
 }
 
-func TestAServerWhoseFileIsDeletedSavesItsData(t *testing.T) {
+func TestDeletedSQLiteFileIsRescuedAndAlertNamesRescuedCopy(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("an open file cannot be deleted")
 	}
@@ -146,7 +146,7 @@ func TestAServerWhoseFileIsDeletedSavesItsData(t *testing.T) {
 }
 
 // Three databases share a folder: the original, one that is set up from the same file, and a restored copy.
-func TestADatabaseDeletesOnlyItsOwnBackups(t *testing.T) {
+func TestBackupRotationKeepsBackupsOfOtherDatabasesInSharedFolder(t *testing.T) {
 	ctx, folder := t.Context(), t.TempDir()
 	original := newNightly(t, folder, nil).setUp()
 	original.ensure(1)

@@ -56,7 +56,7 @@ func TestIdleConnectionsDoNotBlockNewCallers(t *testing.T) {
 	}
 }
 
-func TestADamagedFileRaisesAnAlertThatNamesTheBackup(t *testing.T) {
+func TestCorruptSQLiteFileRaisesAlertNamingBackupToRestore(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	file := filepath.Join(t.TempDir(), "motcua.db")
@@ -103,7 +103,7 @@ func TestADamagedFileRaisesAnAlertThatNamesTheBackup(t *testing.T) {
 	testenv.Receive(t, "the server to stop", ended)
 }
 
-func TestAServerThatFindsANewerSchemaSaysSoAndIsNotReady(t *testing.T) {
+func TestServerReportsNewerDatabaseSchemaAndFailsReadinessCheck(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	file := filepath.Join(t.TempDir(), "motcua.db")

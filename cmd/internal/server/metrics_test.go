@@ -160,7 +160,7 @@ func TestMetricsReflectServerActivity(t *testing.T) {
 }
 
 // Every metric that an alert reads is served, and every alert is tested and explained. ./test.sh alerts runs those tests.
-func TestAlertsMatchTheMetricsAndTheGuide(t *testing.T) {
+func TestAlertRulesUseOnlyServedMetricsAndAreTestedAndDocumented(t *testing.T) {
 	st, err := postgres.Open(t.Context(), postgres.Config{URL: pgtest.Start(t), Mode: postgres.Create})
 	must(t, err)
 	t.Cleanup(func() { _ = st.Close() })

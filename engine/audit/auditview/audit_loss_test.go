@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/audit/auditview"
 )
 
-func TestTheVerdictNamesEveryLossThatIsNotAccepted(t *testing.T) {
+func TestAuditVerdictListsOnlyDataLossesNotYetAccepted(t *testing.T) {
 	v := auditview.Audit{Losses: []auditview.Loss{
 		{Code: "1", Districts: []string{"east"}, Entries: 6},
 		{Code: "2", Districts: []string{"north"}, Entries: 1},

@@ -59,7 +59,7 @@ func TestAStrangerCannotLockAnOfficerOut(t *testing.T) {
 	o.signsIn("in her own browser, after guesses from everywhere and from her office", right)
 }
 
-func TestGuessesCountTogetherWithAndWithoutTheDistrict(t *testing.T) {
+func TestFailedSignInsShareOneRateLimitWhetherOrNotDistrictIsGiven(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
 	for _, device := range []string{"", o.deviceOf("binh")} {
@@ -71,7 +71,7 @@ func TestGuessesCountTogetherWithAndWithoutTheDistrict(t *testing.T) {
 }
 
 // Someone who knows the password tries a code every ten minutes for a month.
-func TestWrongCodesGetAGrowingDelay(t *testing.T) {
+func TestWrongTOTPCodesAreThrottledExceptOnOfficersKnownDevice(t *testing.T) {
 	o := newOffice(t)
 	var log bytes.Buffer
 	var err error

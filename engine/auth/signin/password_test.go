@@ -318,7 +318,7 @@ func TestSessionsAndTokensFromBeforeMergerCanBeRevoked(t *testing.T) {
 	}
 }
 
-func TestAnInvitationEndsWithAMerger(t *testing.T) {
+func TestDistrictMergerInvalidatesPendingInvitation(t *testing.T) {
 	o := newOffice(t)
 	invitation := o.invite(o.As(gam, i18n.EN), "ward", "binh")
 	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
@@ -394,7 +394,7 @@ func TestInvitationIsRevokedWhenIssuerLosesPermission(t *testing.T) {
 
 // An officer who audits another district can use their sign-in there too, so the ward's administrator may not invite
 // them.
-func TestAnInvitationEndsWhenItsOfficerBecomesADelegate(t *testing.T) {
+func TestInvitationIsInvalidatedWhenOfficerGainsRoleInAnotherDistrict(t *testing.T) {
 	o := newOffice(t)
 	o.load(replaced(ward, "roles:\n", "  control: {title: Kiểm soát | Control, officers: {linh: [auditor]}}\nroles:\n"))
 	o.load(replaced(province, "roles: {}", `roles: {auditor: ["ward:control"]}`))
@@ -408,7 +408,7 @@ func TestAnInvitationEndsWhenItsOfficerBecomesADelegate(t *testing.T) {
 	}
 }
 
-func TestAFirstPasswordEndsOnlyTokensFromBeforeAMerger(t *testing.T) {
+func TestSettingFirstPasswordRevokesOnlyTokensIssuedBeforeMerger(t *testing.T) {
 	o := newOffice(t)
 	o.token("ward", "binh", time.Hour)
 	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))

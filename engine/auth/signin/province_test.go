@@ -92,7 +92,7 @@ func TestOnlyTheOperatorManagesTheTokenOfAProvince(t *testing.T) {
 	o.unknown("revoked", token.Secret)
 }
 
-func TestTheTokenOfAProvinceReservesItsName(t *testing.T) {
+func TestDistrictCannotReuseServiceNameOfProvinceToken(t *testing.T) {
 	o := newProvinces(t)
 	earlier, err := o.issueAsAdministrator("west", "portal")
 	must(t, err)

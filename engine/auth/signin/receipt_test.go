@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
-func TestGuessesAtAReceiptDoNotLockItsHolderOut(t *testing.T) {
+func TestWrongReceiptCodesFromOtherAddressesDoNotLockApplicantOut(t *testing.T) {
 	const number = "SO-XD-260302-0001"
 	o := newOffice(t)
 	expect := func(want error, typed, from string, outcome error) {

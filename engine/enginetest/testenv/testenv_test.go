@@ -27,7 +27,7 @@ func (f *fakeTest) Fatalf(format string, args ...any) {
 	f.outcome = cmp.Or(f.outcome, "fail: "+fmt.Sprintf(format, args...))
 }
 
-func TestSharedSkipsOnlyWithoutItsVariable(t *testing.T) {
+func TestSharedSkipsSampleTestOnlyIfEnvironmentVariableIsUnset(t *testing.T) {
 	t.Chdir(t.TempDir())
 
 	for _, c := range []struct{ test, folder, document, want string }{

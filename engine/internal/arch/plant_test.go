@@ -244,7 +244,7 @@ import (
 `,
 }
 
-func TestPlantedBreachesAreFound(t *testing.T) {
+func TestArchitectureCheckReportsViolationsInInjectedFiles(t *testing.T) {
 	for file, text := range planted {
 		expectBreaches(t, file, text)
 	}

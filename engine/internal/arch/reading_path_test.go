@@ -13,7 +13,7 @@ import (
 // linkedFunction matches a link whose text is a function or a method, and whose target is a Go file.
 var linkedFunction = regexp.MustCompile("\\[`([\\w.]+)`\\]\\((?:\\.\\./){3}(\\S+\\.go)\\)")
 
-func TestTheReadingPathNamesWhatExists(t *testing.T) {
+func TestFunctionsLinkedFromArchitectureDocExist(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join(root, "cmd/motcua/docs/architecture.md"))
 	if err != nil {
 		t.Fatal(err)

@@ -63,13 +63,13 @@ func linkedRendering(t *testing.T, planted map[string]string) (breaches []string
 	return breaches
 }
 
-func TestTheEngineAndAStoreLinkNoRendering(t *testing.T) {
+func TestEngineAndStorePackagesImportNoRenderingLibrary(t *testing.T) {
 	for _, breach := range linkedRendering(t, nil) {
 		t.Errorf("%s, so a program that embeds the engine links it; move that code to adapters/render", breach)
 	}
 }
 
-func TestLinkedRenderingIsCaught(t *testing.T) {
+func TestImportCheckDetectsIndirectDependencyOnRenderingLibrary(t *testing.T) {
 	// None of these three packages is listed in embedded, so the check must follow the imports.
 	got := linkedRendering(t, map[string]string{
 		"engine/view/planted.go":                `package view; import _ "github.com/jedib0t/go-pretty/v6/table"`,

@@ -67,7 +67,7 @@ func isErr(n ast.Node) bool {
 	return ok && name.Name == "err"
 }
 
-func TestCompressedStatementsAreFound(t *testing.T) {
+func TestStyleCheckReportsMixedBooleanOperatorsAndSideEffectsInConditions(t *testing.T) {
 	expectBreaches(t, "cmd/motcua/planted.go", `package planted
 
 func planted(a, b bool, n int, err error, f func() error, v any) {

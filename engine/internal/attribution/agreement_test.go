@@ -34,7 +34,7 @@ var tightLicence = edited(licence,
 
 // Each walk is a random history with many corrections, closures and migrations. MOTCUA_NEW_WALKS=N runs N walks with
 // new seeds. To repeat one of those, add its seed to the list.
-func TestReadersAgreeOnWalks(t *testing.T) {
+func TestJournalReadersAgreeOnWalksOfRandomCommands(t *testing.T) {
 	first, walks := 0, 20
 	if asked := os.Getenv("MOTCUA_NEW_WALKS"); asked != "" {
 		first, walks = rand.IntN(1e9), must(strconv.Atoi(asked))
@@ -53,7 +53,7 @@ func TestReadersAgreeOnWalks(t *testing.T) {
 	}
 }
 
-func TestLaterReceiptEndsLatenessOfStepGivenRemainingTime(t *testing.T) {
+func TestCorrectingReceiptTimeForwardClearsOverdueStepThatSharesCaseDeadline(t *testing.T) {
 	w := newWard(t, edited(tightLicence, "12 working hours", "rest of the total"), wardFile)
 
 	// The step is due with the case: at hour 56 after the first correction, and at hour 80 after the second.
@@ -70,7 +70,7 @@ func TestLaterReceiptEndsLatenessOfStepGivenRemainingTime(t *testing.T) {
 	}
 }
 
-func TestLaterReceiptEndsLatenessOfExtendedRemainingTimeStep(t *testing.T) {
+func TestCorrectingReceiptTimeForwardClearsMissedDeadlineOfExtendedStep(t *testing.T) {
 	w := newWard(t, edited(tightLicence, "12 working hours", "rest of the total"), wardFile)
 
 	// As above, so the extension at hour 58 comes too late by the first correction, and in time by the second.
@@ -88,7 +88,7 @@ func TestLaterReceiptEndsLatenessOfExtendedRemainingTimeStep(t *testing.T) {
 	}
 }
 
-func TestCorrectedTotalCountsExtensionOfRemainingTimeStepOnce(t *testing.T) {
+func TestStepExtensionIsCountedOnceAfterCaseTimeLimitIsCorrected(t *testing.T) {
 	w := newWard(t, edited(tightLicence, "12 working hours", "rest of the total"), wardFile)
 
 	// From Monday 9 March, nine working days and two more end on Tuesday 24 March.

@@ -79,13 +79,13 @@ func (w *ward) wantEarlierVisits(id, want string) {
 	}
 }
 
-func TestACaseSaysWhyLittleTimeIsLeft(t *testing.T) {
+func TestCaseReturnedToStepShowsHoursUsedByEarlierVisits(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + "\n28 binh submit\n30 chair back reason")
 	w.wantEarlierVisits(w.id, "24 working hours of the 32 working hours")
 }
 
-func TestVisitsToAnotherOfficeAddUp(t *testing.T) {
+func TestRepeatedReferralsToAnotherOfficeShareOneTimeLimit(t *testing.T) {
 	const again = "%[1]d minh assess in=tax\n%[1]d chair back reason\n%[1]d binh refer"
 
 	t.Run("10, 17 and 6 hours are 9 more than 24", func(t *testing.T) {
@@ -218,7 +218,7 @@ func TestMeetingEveryDueDateLeavesNoOverrun(t *testing.T) {
 }
 
 // This shows that the property above can fail, and that the visits of release 0.4.0 are judged as they were.
-func TestUnderEdition4MeetingEveryDueDateCanLeaveOverrun(t *testing.T) {
+func TestPunctualCaseCanStillShowOverrunUnderOldRulesEdition4(t *testing.T) {
 	overrun := rapid.Custom(func(t *rapid.T) time.Duration { return punctualBreakdown(t, 4).Overrun() })
 	for seed := range 20 {
 		if overrun.Example(seed) > 0 {

@@ -8,7 +8,7 @@ import (
 )
 
 // The ward adopted the procedure at hour 0.
-func TestTimeBeforeCaseEntryIsBacklogOrChargedToDesk(t *testing.T) {
+func TestTimeBetweenReceiptAndDataEntryIsBacklogOrChargedToFrontDesk(t *testing.T) {
 	t.Run("received before the adoption", func(t *testing.T) {
 		w := newWard(t, licence, wardFile)
 		w.play(`
@@ -57,7 +57,7 @@ func TestTimeBeforeCaseEntryIsBacklogOrChargedToDesk(t *testing.T) {
 	})
 }
 
-func TestASupplementStartsEveryStepAfresh(t *testing.T) {
+func TestSupplyingMissingDocumentsResetsTimeBudgetOfEveryStep(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		46 binh ask lacks=plan reason
@@ -72,7 +72,7 @@ func TestASupplementStartsEveryStepAfresh(t *testing.T) {
 		late 2: binh 58 (100%)`)
 }
 
-func TestAReissueStartsEveryStepAfreshAndKeepsAMissedDueDate(t *testing.T) {
+func TestReissuingResultResetsStepTimeBudgetsButKeepsEarlierLateness(t *testing.T) {
 	const lateResult = reachesBinh + `
 		94 binh submit
 		95 chair sign
@@ -107,7 +107,7 @@ func TestAReissueStartsEveryStepAfreshAndKeepsAMissedDueDate(t *testing.T) {
 	}
 }
 
-func TestARefusalThatWasReissuedAsAResultIsNoRefusal(t *testing.T) {
+func TestRefusalReissuedAsApprovalIsNotCountedAsRefused(t *testing.T) {
 	const give = "      give: {to: refused}\n"
 	w := newWard(t, edited(licence, give, give+"      reissue: {needs: [reason], sends_back: true, to: examine}\n"), wardFile)
 	w.play(reachesBinh + `
@@ -124,7 +124,7 @@ func TestARefusalThatWasReissuedAsAResultIsNoRefusal(t *testing.T) {
 	}
 }
 
-func TestAReissueGivesNewRowsEvenIfItStartsNoTimer(t *testing.T) {
+func TestReissuingResultStartsNewBreakdownRowsEvenWithoutTimerRestart(t *testing.T) {
 	w := newWard(t, edited(licence, "starts: [check, examine]", "starts: [check]"), wardFile)
 	w.play(reachesBinh + `
 		34 binh submit
@@ -140,7 +140,7 @@ func TestAReissueGivesNewRowsEvenIfItStartsNoTimer(t *testing.T) {
 		examine 30/32`)
 }
 
-func TestTheLatenessOfAllRunsAddsUp(t *testing.T) {
+func TestLatenessBeforeAndAfterTimerRestartAddsUp(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		94 binh ask lacks=plan reason
@@ -156,7 +156,7 @@ func TestTheLatenessOfAllRunsAddsUp(t *testing.T) {
 }
 
 // In each story the applicant comes at hour 21, which restarts the timer, and the desk enters that at hour 101.
-func TestASupplementThatIsEnteredLateIsTheDesksTime(t *testing.T) {
+func TestDelayInRecordingSuppliedDocumentsIsChargedToFrontDesk(t *testing.T) {
 	const asks = reachesBinh + `
 		14 binh ask lacks=plan reason`
 	const want = `
@@ -238,7 +238,7 @@ func TestTheTimeAfterAMistakenEndingBelongsToTheUnitThatEndedTheCase(t *testing.
 }
 
 // Ending the case closes the request to Roads, so that office is not charged the time until the reopening.
-func TestAWaitForRequestsGoesOnAfterAReopening(t *testing.T) {
+func TestConsultedOfficeIsNotChargedForTimeBetweenCaseEndAndReopening(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		10 binh consult
@@ -274,7 +274,7 @@ func TestTransitionTakenBackLeavesNoTraceInBreakdown(t *testing.T) {
 		examine 41/32: binh 9`)
 }
 
-func TestAReplacementBeginsWithTheTimeOfTheVoidedCase(t *testing.T) {
+func TestReplacementCaseBreakdownIncludesTimeSpentOnVoidedCase(t *testing.T) {
 	const voids = reachesBinh + `
 		54 em correction.void reason
 		54 head correction.confirm`
@@ -383,7 +383,7 @@ func TestAReplacementBeginsWithTheTimeOfTheVoidedCase(t *testing.T) {
 	})
 }
 
-func TestAStepThatAMigrationRenamesKeepsItsRow(t *testing.T) {
+func TestStepRenamedByMigrationKeepsOneRowInTimeBreakdown(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		26 binh submit
@@ -409,7 +409,7 @@ func TestAStepThatAMigrationRenamesKeepsItsRow(t *testing.T) {
 }
 
 // The closed day is the hours 16 to 24, so the due date moves from hour 88 to 96.
-func TestAClosureThatIsEnteredLaterIsNobodysTime(t *testing.T) {
+func TestDayOffDeclaredRetroactivelyIsChargedToNobody(t *testing.T) {
 	const closure = `closures: [{date: "2026-03-04", title: Storm}]` + "\n"
 
 	t.Run("in an open case", func(t *testing.T) {
@@ -443,7 +443,7 @@ func TestAClosureThatIsEnteredLaterIsNobodysTime(t *testing.T) {
 	})
 }
 
-func TestAFalseWithdrawalDuringASuspensionIsNobodysTime(t *testing.T) {
+func TestTimeWhileSuspendedCaseWasMistakenlyWithdrawnIsChargedToNobody(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		5 binh suspend reason

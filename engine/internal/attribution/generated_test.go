@@ -606,7 +606,7 @@ func TestBreakdownEqualsMinuteByMinuteCount(t *testing.T) {
 }
 
 // The examples have fixed seeds, so this test does not depend on luck.
-func TestTheGeneratorReachesEveryFeature(t *testing.T) {
+func TestRandomCaseGeneratorCoversEveryKindOfTimeSpan(t *testing.T) {
 	testenv.NeedFull(t)
 
 	reached := map[string]int{}

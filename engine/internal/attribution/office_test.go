@@ -46,7 +46,7 @@ func TestDelayOfStepsAtOfficeIsChargedToThatOffice(t *testing.T) {
 }
 
 // The first step is allowed 16 hours. It has taken 30, and one more after a return, when the request gets more time.
-func TestExtensionKeepsOverrunOfStepThatRequestReturnedTo(t *testing.T) {
+func TestExtendingRequestDeadlineKeepsOverrunOfItsRevisitedStep(t *testing.T) {
 	twoSteps := edited(licenceAtRoads, "duty: Assess, within: 24 working hours}",
 		"duty: Assess, within: 16 working hours}, approve: {owner: signer, duty: Approve, within: 8 working hours}")
 	w := newWard(t, twoSteps, wardFile)
@@ -67,7 +67,7 @@ func TestExtensionKeepsOverrunOfStepThatRequestReturnedTo(t *testing.T) {
 	}
 }
 
-func TestRecalledStepsAreTheDesksTime(t *testing.T) {
+func TestStepsRecalledFromAnotherOfficeAreChargedToRequestingOfficer(t *testing.T) {
 	const recalled = reachesBinh + `
 		14 binh refer
 		15 an assign officer=binh
@@ -115,7 +115,7 @@ func TestRecalledStepsAreTheDesksTime(t *testing.T) {
 	})
 }
 
-func TestAnOfficeThatIsAskedTwiceHasOneShare(t *testing.T) {
+func TestOfficeConsultedTwiceGetsOneCombinedShareOfDelay(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(consults + `
 		54 an request.ask request=roads reason
@@ -129,7 +129,7 @@ func TestAnOfficeThatIsAskedTwiceHasOneShare(t *testing.T) {
 		late 7: roads 16 (100%)`)
 }
 
-func TestAnOpinionAtTheDeskIsNotTheDesksTime(t *testing.T) {
+func TestLateOpinionRecordedOnBehalfOfOutsideOfficeIsChargedToThatOffice(t *testing.T) {
 	w := newWard(t, licence, withoutRoads)
 	w.play(consults + `
 		94 binh agree in=roads

@@ -123,7 +123,7 @@ func TestCorrectedReceiptKeepsEarliestOriginalDueDate(t *testing.T) {
 
 // Under the new calendar, the result is late by no working time. The two hours that the applicant has attested must not
 // be taken to cover that.
-func TestDayOffDeclaredAfterwardsIsAttestedOnlyByOffice(t *testing.T) {
+func TestDeadlineMetOnlyThroughRetroactiveDayOffIsMarkedUnconfirmed(t *testing.T) {
 	w := originalDueFor89(t)
 	w.play("2 binh ask reason\n3 applicant supplied\n10 binh submit\n11 chair sign\n94 kim issue\n99")
 	w.wantOriginalDue("89 late, 2 applicant")
@@ -167,7 +167,7 @@ func TestPostponementsLeadFromOriginalToLegalDueDate(t *testing.T) {
 	})
 }
 
-func TestPostingRepeatedAfterVoidIsAttestedOnlyByOffice(t *testing.T) {
+func TestDeadlineMetOnlyByRepeatingPublicNoticeAfterVoidIsMarkedUnconfirmed(t *testing.T) {
 	w := originalDueFor89(t)
 
 	// Each posting adds 16 hours. The result comes at hour 111, later than the first alone would allow.

@@ -15,7 +15,7 @@ const consults = reachesBinh + `
 	14 binh consult
 	18 lam agree in=fire`
 
-func TestSingleLateRequestPassesItsChargesToParent(t *testing.T) {
+func TestDelayChargesOfLateChildRequestAppearInParentCaseBreakdown(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(consults + `
 		94 minh agree in=roads
@@ -37,7 +37,7 @@ func TestSingleLateRequestPassesItsChargesToParent(t *testing.T) {
 	}
 }
 
-func TestARequestThatOutlastsItsWaitIsMeasuredUntilTheWaitEnds(t *testing.T) {
+func TestParentCaseCountsRequestDelayOnlyUntilItStopsWaiting(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(consults + `
 		45 binh proceed
@@ -55,7 +55,7 @@ func TestARequestThatOutlastsItsWaitIsMeasuredUntilTheWaitEnds(t *testing.T) {
 	}
 }
 
-func TestASecondWaitForARequestKeepsTheDelayOfTheFirst(t *testing.T) {
+func TestWaitingAgainForSameRequestKeepsDelayFromFirstWait(t *testing.T) {
 	const again = `
 		86 binh proceed
 		87 chair back reason
@@ -91,7 +91,7 @@ func TestASecondWaitForARequestKeepsTheDelayOfTheFirst(t *testing.T) {
 	})
 }
 
-func TestARequestOfAVoidedCaseStaysWithItsOffice(t *testing.T) {
+func TestConsultedOfficeStaysChargedWithDelayAfterCaseIsVoidedAndReplaced(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(consults + `
 		86 em correction.void reason
@@ -106,7 +106,7 @@ func TestARequestOfAVoidedCaseStaysWithItsOffice(t *testing.T) {
 }
 
 // The case is on time, so only the overrun of the request that missed its own due date is reported.
-func TestReportedRowsKeepOverrunOfLateRequest(t *testing.T) {
+func TestOnTimeCaseReportsOnlyOverrunOfItsLateChildRequest(t *testing.T) {
 	w := newWardAskingProvince(t, licence)
 	w.play(consults + `
 		50 son agree in=roads
@@ -203,7 +203,7 @@ func TestTheWaitForAnOfficeThatDeclinedIsThatOfficesTime(t *testing.T) {
 		opinions 64: Roads office 40`)
 }
 
-func TestRulingOnWaitForRequestIsMadeInRequest(t *testing.T) {
+func TestExcusingChildRequestsDelayFromParentCaseIsRefused(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(consults + `
 		94 minh agree in=roads`)
@@ -273,7 +273,7 @@ func TestChosenOfficeIsChargedOnlyAfterItsDueDate(t *testing.T) {
 	}
 }
 
-func TestALateChosenOfficeCountsInItsOwnFigures(t *testing.T) {
+func TestLateAdHocRequestIsCountedOnItsOwnDueDate(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(asksWorks + "\n60")
 	if got := attribution.Of(w.history()).Requests[0].Breakdown.CountsOn().String(); got != "2026-03-10" {
@@ -281,7 +281,7 @@ func TestALateChosenOfficeCountsInItsOwnFigures(t *testing.T) {
 	}
 }
 
-func TestTheSuccessorOfAChosenOfficeCanLiftItsObjection(t *testing.T) {
+func TestSuccessorOfConsultedUnitCanWithdrawItsObjection(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(asksWorks + "\n11 hai object in=works reason\n12")
 	w.load(edited(wardFile, "works: {", "building: {succeeds: [works], ", "land, works", "land, building"))

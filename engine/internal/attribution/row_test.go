@@ -13,7 +13,7 @@ func leave(officer string, firstDay, lastDay int, more string) string {
 	return fmt.Sprintf(format, officer, firstDay, lastDay, more)
 }
 
-func TestLeaveIsTheUnitsTimeFromWhenItWasEntered(t *testing.T) {
+func TestOfficersLeaveIsChargedToUnitOnlyFromWhenItWasRecorded(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		42`)
@@ -30,7 +30,7 @@ func TestLeaveIsTheUnitsTimeFromWhenItWasEntered(t *testing.T) {
 		examine 66/32: binh 12, land 22`)
 }
 
-func TestVacancyTakesOverrunFirstAndIsChargedToUnitAbove(t *testing.T) {
+func TestOverrunWhileUnitIsUnstaffedIsChargedToParentUnit(t *testing.T) {
 	const story = reachesBinh + `
 		5 binh submit
 		6 chair sign
@@ -64,7 +64,7 @@ func TestVacancyTakesOverrunFirstAndIsChargedToUnitAbove(t *testing.T) {
 }
 
 // Binh gets the case at hour 4, and An is his head.
-func TestTimeBeforePassTakesOverrunFirst(t *testing.T) {
+func TestOverrunIsChargedFirstToOfficerWhoHeldCaseBeforePassingItOn(t *testing.T) {
 	const forward = "34 binh forward unit=works reason\n"
 
 	for _, c := range []struct{ name, story, want string }{
@@ -86,7 +86,7 @@ func TestTimeBeforePassTakesOverrunFirst(t *testing.T) {
 }
 
 // Binh holds the case for 28, 20 and 20 hours of 32. After his release, Cuc takes 6 more.
-func TestOfficersOverrunLiesInTheirLastStateVisits(t *testing.T) {
+func TestOfficersOverrunIsAssignedToTheirLatestVisitsToStep(t *testing.T) {
 	for ending, want := range map[string]string{"72": "0\n16\n20", "72 binh release\n78 cuc submit": "2\n20\n20"} {
 		w := newWard(t, licence, wardFile)
 		w.play(reachesBinh + "\n32 binh submit\n32 chair back reason\n52 binh submit\n52 chair back reason\n" + ending)
@@ -135,7 +135,7 @@ func TestExtensionAfterDueDateDoesNotReduceOverrun(t *testing.T) {
 	}
 }
 
-func TestASuspensionIsNobodysTime(t *testing.T) {
+func TestTimeWhileCaseIsSuspendedIsChargedToNobody(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		14 binh suspend reason
@@ -147,7 +147,7 @@ func TestASuspensionIsNobodysTime(t *testing.T) {
 		late 2: binh 54 (100%)`)
 }
 
-func TestStepsThatGetTheRestOfTheTotalShareOneRow(t *testing.T) {
+func TestStepsLimitedOnlyByCaseDeadlineShareOneBreakdownRow(t *testing.T) {
 	rest := edited(licence, "within: 16 working hours\n", "within: rest of the total\n",
 		"duty: Stamp\n    within: 8 working hours", "duty: Stamp\n    within: rest of the total")
 
@@ -232,7 +232,7 @@ func TestOverrunOfWaitForOutsideBodyIsChargedToThatBody(t *testing.T) {
 }
 
 // The case is due at 17:00, and hour 88 begins on the next morning.
-func TestACaseThatIsLateByNoWorkingTimeHasOneShare(t *testing.T) {
+func TestCaseLateByZeroWorkingHoursIsBlamedOnOneParty(t *testing.T) {
 	w := newWard(t, edited(licence, "within: 32 working hours", "within: rest of the total"), wardFile)
 	w.play(reachesBinh + `
 		88`)
@@ -299,7 +299,7 @@ func TestRulingsExcuseOrReassignOverrun(t *testing.T) {
 	})
 }
 
-func TestFiguresGiveEachPartyItsFractionOfACaseAndOfAStep(t *testing.T) {
+func TestStatisticsSplitLateCaseAndLateStepProportionallyAmongParties(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		25 binh forward unit=works reason
@@ -327,7 +327,7 @@ func TestFiguresGiveEachPartyItsFractionOfACaseAndOfAStep(t *testing.T) {
 		sign/board: 1, over 0, excused 0, refused 0, excess 0`)
 }
 
-func TestACaseCountsOnTheFirstDueDateThatItMissedOrElseOnItsResult(t *testing.T) {
+func TestCaseIsReportedUnderFirstMissedDueDateOrElseCompletionDate(t *testing.T) {
 	for story, want := range map[string]string{
 		"200":                "2026-03-16",
 		"100 em withdraw":    "2026-03-16",

@@ -262,7 +262,7 @@ func TestLocalDatesFollowSummerTime(t *testing.T) {
 	}
 }
 
-func TestLimitBeyondTheCalendarIsReported(t *testing.T) {
+func TestDueDateBeyondEndOfCalendarIsFlaggedInResultAndLog(t *testing.T) {
 	t.Parallel()
 	b := newBorough(t, englishBorough)
 	heard := map[string][]string{}

@@ -13,7 +13,7 @@ import (
 
 // On a virtual clock, an engine tries only once to apply a scheduled district file whose date has passed. Advance must
 // return the error of that attempt, even when a subscribed handler makes it stop at each timer.
-func TestAdvanceWithHandlersReportsAnOverdueFile(t *testing.T) {
+func TestAdvanceWithHandlersReturnsErrorOfFailedScheduledConfigChange(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	tuesday := calendar.DateOf(Monday.AddDate(0, 0, 1).Date())

@@ -80,7 +80,7 @@ func stallsHeard(t *testing.T, calls int) map[string]string {
 	return heard
 }
 
-func TestOneAdvanceDeliversStallsAtSameTimesAsThirtyAdvances(t *testing.T) {
+func TestAlertTimesForStalledCasesDoNotDependOnClockStepSize(t *testing.T) {
 	// A case that nobody touches stalls at the end of the fifth working day after its opening. The first is flagged
 	// later, because the third opening has renewed the summaries at 16:55, and renewals are 15 minutes apart.
 	want := map[string]string{"first": "16 Nov 17:10", "second": "17 Nov 17:00", "third": "23 Nov 17:00"}

@@ -40,12 +40,12 @@ func printedRows(t *testing.T, report *annex.Report, imported annex.Procedure, c
 	return rows
 }
 
-func TestMeetingEveryAnnexStepLimitBlamesNobody(t *testing.T) {
+func TestNobodyIsBlamedIfImportedProcedureMeetsEveryStepTimeLimit(t *testing.T) {
 	// In the second procedure, at line 12, the rows for remote communes take 1 + 7 + 1 + 1 days of a total of 7.
 	checkAnnexBlamesNobody(t, testenv.Root(t)+"/adapters/annex/testdata/questions.csv", 3, 12)
 }
 
-func TestSampleMeetingEveryAnnexStepLimitBlamesNobody(t *testing.T) {
+func TestSampleNobodyIsBlamedIfImportedProcedureMeetsEveryStepTimeLimit(t *testing.T) {
 	// In the procedure at line 264, the rows for remote communes take 20 days of a total of 15.
 	checkAnnexBlamesNobody(t, testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"), 26, 264)
 }

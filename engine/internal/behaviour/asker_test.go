@@ -177,7 +177,7 @@ func TestAskerCannotActOnOwnOpinionRequest(t *testing.T) {
 	a.CheckAudit()
 }
 
-func TestWhoeverAQuestionWasAskedForCannotAnswerIt(t *testing.T) {
+func TestOfficerOnWhoseBehalfOpinionWasRequestedCannotAnswerRequest(t *testing.T) {
 	a := newAsking(t, askingWard)
 	Must(t, a.do("ward", a.parent, engine.Command{Event: "consult", Actor: "em", For: "binh"}))
 	request := a.request().ID
@@ -188,7 +188,7 @@ func TestWhoeverAQuestionWasAskedForCannotAnswerIt(t *testing.T) {
 	a.CheckAudit()
 }
 
-func TestAssigneeOfParentCannotAnswerThroughDeputy(t *testing.T) {
+func TestDeputyOfParentCaseAssigneeCannotAnswerOpinionRequest(t *testing.T) {
 	a := newAsking(t, strings.Replace(askingWard, "officer: dung", "officer: chi", 1))
 	Must(t, a.do("ward", a.parent, engine.Command{Event: "claim", Actor: "binh"}))
 	Must(t, a.do("ward", a.parent, engine.Command{Event: "consult", Actor: "binh"}))
@@ -199,7 +199,7 @@ func TestAssigneeOfParentCannotAnswerThroughDeputy(t *testing.T) {
 	}
 }
 
-func TestLastActorIsAskerOfAutomaticTransition(t *testing.T) {
+func TestAutomaticOpinionRequestRecordsLastActingOfficerAsRequester(t *testing.T) {
 	a := newAsking(t, askingWard)
 	Must(t, a.do("ward", a.parent, engine.Command{Event: "queue", Actor: "an"}))
 	a.advance(Monday.AddDate(0, 0, 2))
@@ -221,7 +221,7 @@ func TestAnAskerCannotGetRidOfAnObjection(t *testing.T) {
 	a.CheckAudit()
 }
 
-func TestSilenceDoesNotCountIfOnlyTheAskerHasTheRole(t *testing.T) {
+func TestOpinionRequestDoesNotLapseIfOnlyRequesterHasRoleToAnswer(t *testing.T) {
 	a := newAsking(t, strings.Replace(askingWard, "binh: [safety], chi: [safety], dung: [safety]", "dung: [clerk]", 1))
 	request := a.ask("an")
 	a.advance(Monday.AddDate(0, 0, 7))
@@ -231,7 +231,7 @@ func TestSilenceDoesNotCountIfOnlyTheAskerHasTheRole(t *testing.T) {
 	a.CheckAudit()
 }
 
-func TestADistrictThatConsentsAnswersWithoutSeeingTheCase(t *testing.T) {
+func TestConsultedDistrictAnswersRequestWithoutAccessToParentCase(t *testing.T) {
 	a := newAsking(t, askedBrigade, wardAskingBrigade)
 	a.Load(askedBrigade + "answers: [ward]\n")
 	request := a.ask("an")
@@ -271,7 +271,7 @@ func TestADistrictThatConsentsAnswersWithoutSeeingTheCase(t *testing.T) {
 	a.MustBackUp(backup.Options{District: "brigade"}) // which must take the ward's procedure along
 }
 
-func TestADistrictTakesARequestOnlyIfItConsentsAndHasTheUnit(t *testing.T) {
+func TestDistrictAcceptsRequestOnlyFromAllowedSenderAndForExistingUnit(t *testing.T) {
 	const inProvince = "province: delta\n"
 	for name, x := range map[string]struct {
 		districts []string
@@ -302,13 +302,13 @@ func TestADistrictTakesARequestOnlyIfItConsentsAndHasTheUnit(t *testing.T) {
 	}
 }
 
-func TestACopyOfAnAskedDistrictHasTheProcedureOfItsProvince(t *testing.T) {
+func TestBackupSucceedsForDistrictHoldingRequestFromSameProvince(t *testing.T) {
 	a := newAsking(t, askedBrigade+"province: delta\n", wardAskingBrigade+"province: delta\n")
 	a.ask("an")
 	a.MustBackUp(backup.Options{District: "brigade"})
 }
 
-func TestConsentFollowsAMerger(t *testing.T) {
+func TestDistrictAcceptsRequestsOfWardMergedIntoAllowedSender(t *testing.T) {
 	a := newAsking(t, askedBrigade+"answers: [city]\n", wardAskingBrigade)
 	a.Load(strings.Replace(wardAskingBrigade, "district: ward", "district: city\ncontinues: ward", 1))
 	Must(t, a.do("city", a.parent, engine.Command{Event: "consult", Actor: "an"}))
@@ -321,7 +321,7 @@ func TestConsentFollowsAMerger(t *testing.T) {
 	a.CheckAudit()
 }
 
-func TestConsentToAnUnknownDistrictIsAWarning(t *testing.T) {
+func TestUnknownDistrictInAllowedRequestSendersGivesWarning(t *testing.T) {
 	a := newAsking(t, askingWard)
 	loaded := a.Load(askedBrigade + "answers: [ward, wrad]\n")
 	if len(loaded.Warnings) != 1 || !strings.Contains(loaded.Warnings[0], "«wrad»") {

@@ -249,7 +249,7 @@ func TestConcurrentQueriesDoNotChangeCommandOutcomes(t *testing.T) {
 	asked.CheckAudit()
 }
 
-func TestTimerStoppedWhilePausedHasValidProof(t *testing.T) {
+func TestTimerStoppedWhilePausedHasValidDueDateCalculation(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, "consult", "an", Monday.Add(time.Hour))

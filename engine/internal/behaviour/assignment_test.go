@@ -174,7 +174,7 @@ func TestAConfidentialCaseIsNeitherAssignedNorCounted(t *testing.T) {
 	c.open(deskOpening(""), "an")
 }
 
-func TestARetryKeepsItsAssignment(t *testing.T) {
+func TestRetriedOpeningKeepsAutomaticallyAssignedOfficer(t *testing.T) {
 	c := newAssigningCity(t)
 	first := c.open(deskOpening("first"), "an")
 	if again := c.open(deskOpening("first"), "an"); again != first {
@@ -199,7 +199,7 @@ func TestSimultaneousCasesAreSpreadAcrossOfficers(t *testing.T) {
 	}
 }
 
-func TestAReplayChecksOnlyThatTheAssigneeWasEligible(t *testing.T) {
+func TestJournalReplayAcceptsAnyEligibleOfficerAsAutomaticAssignee(t *testing.T) {
 	c := newAssigningCity(t)
 	id := c.open(deskOpening(""), "an")
 	before := c.Row("ward", id)

@@ -151,7 +151,7 @@ func (u unclosableAttachments) Open(ctx context.Context, name string) (*store.At
 	return file, nil
 }
 
-func TestARetryIsAnsweredAlthoughItsAttachmentFailsToClose(t *testing.T) {
+func TestRetriedOpeningSucceedsEvenIfClosingAttachmentFileFails(t *testing.T) {
 	c := OpenCity(t, engine.Config{
 		Store:       memory.New(memory.Config{Virtual: true}),
 		Attachments: unclosableAttachments{&memory.Attachments{}},
@@ -189,7 +189,7 @@ func TestAttachmentReferencedByCaseIsNotDiscarded(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnAuditReadsAttachments(t *testing.T) {
+func TestAuditDetectsTamperedAttachment(t *testing.T) {
 	c, attachments, _ := cityWithAttachments(t)
 	o := PermitOpening("one")
 	o.Input["form"] = receive(c, "form").ID

@@ -27,7 +27,7 @@ func (c *damageCity) checkOmitted(counted, omitted int64) auditview.Audit {
 	return v
 }
 
-func TestAFailedAuditReportsOnTheOtherCases(t *testing.T) {
+func TestAuditWithDamagedCasesStillReportsOnIntactCases(t *testing.T) {
 	statements := []string{
 		`DELETE FROM cases WHERE case_id = ?1 AND seq = ?2`,
 		`UPDATE cases SET seq = 9 WHERE case_id = ?1 AND seq = ?2`,

@@ -67,7 +67,7 @@ func TestETagMayNameEntryThatIsDueButNotStored(t *testing.T) {
 
 // After a withdrawal, a query already shows the end of the recalled opinion, although that message is not delivered
 // yet. The query's ETag must be accepted both before and after the delivery.
-func TestETagStaysValidWheneverRelatedCasesMessageIsDelivered(t *testing.T) {
+func TestETagStaysValidBeforeAndAfterChildCaseMessageIsDelivered(t *testing.T) {
 	for _, isDelivered := range []bool{false, true} {
 		c, ctx := VirtualCity(t), t.Context()
 		id, _ := c.Consult(Monday)
@@ -90,7 +90,7 @@ func TestETagStaysValidWheneverRelatedCasesMessageIsDelivered(t *testing.T) {
 	}
 }
 
-func TestAProgramAnswersOnlyTheInputThatItRead(t *testing.T) {
+func TestExternalProgramsTaskAnswerIsRefusedWithoutCurrentETag(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
 	id := c.Open("").Case
 	c.MustDo(id, "verify", "an", Monday)

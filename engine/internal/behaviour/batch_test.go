@@ -68,7 +68,7 @@ func TestARefusalStopsNoOtherCaseOfABatch(t *testing.T) {
 
 // The ID of each command is derived from the ID of its case. It depends neither on the order of the batch nor on
 // whether the case is given by ID or by number.
-func TestABatchIsIdempotent(t *testing.T) {
+func TestRepeatedCommandBatchIsNotExecutedTwice(t *testing.T) {
 	c := VirtualCity(t)
 	an := c.AsOfficer("ward", "an")
 	b := noteBatch(c)
@@ -125,7 +125,7 @@ func TestInvalidBatchSendsNothing(t *testing.T) {
 }
 
 // When the operator acts for an officer who may not read a confidential case, that case is not found.
-func TestABatchFindsNoHiddenCase(t *testing.T) {
+func TestCommandBatchTreatsConfidentialCaseAsNotFoundForOutsider(t *testing.T) {
 	p := newConfidential(t, true)
 	b := engine.Batch{Command: engine.Command{Event: engine.Claim, Actor: "binh"}, Cases: []engine.BatchCase{{Ref: p.id}}}
 	if results, err := p.DoEach(t.Context(), b); !errors.Is(err, errs.ErrNotFound) || len(results) > 0 {

@@ -48,7 +48,7 @@ func TestNodeCachesCaseThatItWroteLast(t *testing.T) {
 
 // The node that opened the confidential case has it cached as being at the desk, where Chi may not read it. Another
 // node has since passed the case to Chi's unit.
-func TestAStaleRowHidesNoCaseFromItsReader(t *testing.T) {
+func TestStaleCachedCaseDoesNotDenyAccessToNewlyAuthorisedOfficer(t *testing.T) {
 	c := CityRunning(t, ProcedureTexts["permit"]+"confidential: true\n")
 	id := c.Open("").Case
 	AnotherNode(t, c.Store, nil).MustDo(id, "pass", "an", march(2, 10))
@@ -56,7 +56,7 @@ func TestAStaleRowHidesNoCaseFromItsReader(t *testing.T) {
 }
 
 // Another node has migrated the case to a version with a new personal field.
-func TestACommandIsPreparedForTheStoredCase(t *testing.T) {
+func TestCommandUsesStoredCaseAfterAnotherNodeMigratesCachedOne(t *testing.T) {
 	c := StaffedCity(t)
 	id := c.Open("").Case
 	other := AnotherNode(t, c.Store, nil)

@@ -152,7 +152,7 @@ func (k kiosks) transfer(from, id, to string) string {
 	return k.Row(from, id).TransferredTo.Case
 }
 
-func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
+func TestTransferCopiesValuesAndDocumentsToReceivingDistrict(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		adoptIn(k.City, "east", Replaced(kioskProcedure, "version: 1", "version: 2"))
 		time.Sleep(time.Second)
@@ -199,7 +199,7 @@ func TestATransferTakesTheWholeCaseAlong(t *testing.T) {
 	})
 }
 
-func TestATransferCountsAgainstItsSenderOnly(t *testing.T) {
+func TestDelayBeforeCaseTransferIsCountedOnlyAgainstSendingDistrict(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		id := k.open("east", nil)
 		time.Sleep(30 * 24 * time.Hour)
@@ -294,7 +294,7 @@ func TestInvalidTransferAndChangesToTransferredCaseAreRefused(t *testing.T) {
 	})
 }
 
-func TestVoidedSuccessorDoesNotCancelOriginalDueDate(t *testing.T) {
+func TestRefiledCaseKeepsOriginalDueDateAfterTransferredCopyIsVoided(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", nil)
 		want := k.CaseOf("east", first).OriginalDue.Due
@@ -312,7 +312,7 @@ func TestVoidedSuccessorDoesNotCancelOriginalDueDate(t *testing.T) {
 	})
 }
 
-func TestARefusedSuccessorReopensTheFirstCase(t *testing.T) {
+func TestTransferRefusedByReceivingDistrictReopensOriginalCase(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		id := k.open("east", nil)
 		due := k.Row("east", id).Timers[0].Due
@@ -333,7 +333,7 @@ func TestARefusedSuccessorReopensTheFirstCase(t *testing.T) {
 	})
 }
 
-func TestALateSuccessorCountsFromItsArrival(t *testing.T) {
+func TestDelayedTransferOpensReceivingCaseAtTimeOfArrival(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		k.arrivals.intercept = func(*journal.Entry) error { return store.ErrUnavailable }
 		first := k.open("east", nil)
@@ -420,7 +420,7 @@ func TestAnApplicantFollowsATransferredCase(t *testing.T) {
 	})
 }
 
-func TestATransferredCaseOutlastsAnOutageOfItsSender(t *testing.T) {
+func TestCaseTransferSurvivesOutageOfSendingDistrict(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		s := spreadStore{storetest.NewFaulty(memory.New(memory.Config{}))}
@@ -463,7 +463,7 @@ func checkTransfersThroughAnOutage(c *City, east, west string, takeDown func(dis
 	c.CheckAudit()
 }
 
-func TestTransferAfterRolloutKeepsVersionWithoutCaveat(t *testing.T) {
+func TestTransferredCaseKeepsProcedureVersionIfReceiverHasNewerOne(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", k.upload("plan"))
 		time.Sleep(time.Second)

@@ -19,7 +19,7 @@ func TestChargedOfficerFilterCannotSwitchListToAnotherDistrict(t *testing.T) {
 	}
 }
 
-func TestAFilterHasAtMost200Names(t *testing.T) {
+func TestCaseFilterRejectsMoreThan200Names(t *testing.T) {
 	operator := testcity.StaffedCity(t).Operator()
 	for count, want := range map[int]error{200: nil, 201: errs.ErrInvalid} {
 		names := make([]string, count) // blank, so that none is refused as unknown
@@ -31,7 +31,7 @@ func TestAFilterHasAtMost200Names(t *testing.T) {
 }
 
 // Such a filter would let an outside program learn who works in the district, from whether a name is found.
-func TestAWorkerMayNotFilterByStaffOrFindings(t *testing.T) {
+func TestExternalProgramMayNotFilterCasesByStaffOrFindings(t *testing.T) {
 	service := portal
 	service.Tasks = []string{"check"}
 	worker := through(testcity.StaffedCity(t), service, "")

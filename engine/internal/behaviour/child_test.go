@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-func TestAChildIsOpenedInItsDistrictAndJoined(t *testing.T) {
+func TestChildCaseOpensInTargetDistrictAndParentResumesWhenItEnds(t *testing.T) {
 	t.Run("memory", func(t *testing.T) { openedAndJoined(t, memory.New(memory.Config{Virtual: true})) })
 	t.Run("sqlite", func(t *testing.T) {
 		s, err := sqlite.Open(t.Context(), sqlite.Config{Path: filepath.Join(t.TempDir(), "city.db"), Mode: sqlite.Create, Virtual: true})
@@ -186,7 +186,7 @@ func TestUndeliverableMessageBlocksNoOthersAndArrivesLater(t *testing.T) {
 
 // A failed message is remembered by its position in the log. It must not be forgotten if the retry fails to read that
 // position.
-func TestAFailedMessageSurvivesAFailedRetry(t *testing.T) {
+func TestUndeliveredMessageIsStillDeliveredAfterFirstRetryFails(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c := NewCity(t, s, nil)
 	parent := c.Open("").Case
@@ -258,7 +258,7 @@ func TestErasureBehindStuckMessageDoesNotCauseEndlessLoop(t *testing.T) {
 	}
 }
 
-func TestAChildThatOpensAfterARestoreIsShownUnderItsNumber(t *testing.T) {
+func TestParentShowsActualNumberOfChildCaseOpenedAfterRestore(t *testing.T) {
 	c := VirtualCity(t)
 	c.Load(Replaced(Police, "answers: [ward]\n", ""))
 	parent := c.Open("").Case

@@ -241,7 +241,7 @@ func TestAuditorCanAdmitReaderToConfidentialCaseWithNoneLeft(t *testing.T) {
 	}
 }
 
-func TestAReaderIsAskedToAdmitSomebodyWhereTheCaseHasNoReader(t *testing.T) {
+func TestConfidentialCaseWithNoAuthorisedAssigneeIsListedForEarlierReader(t *testing.T) {
 	ctx, c := t.Context(), CityRunning(t, ConfidentialPermit)
 	id, an := c.Open("").Case, c.AsOfficer("ward", "an")
 	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
@@ -422,7 +422,7 @@ func TestConfidentialCasesHaveTheirOwnNumbers(t *testing.T) {
 }
 
 // A conflict over an external key, or a link to an ordinary case, would reveal that a confidential case exists.
-func TestAConfidentialCaseTakesNoKeyAndFollowsNoOrdinaryCase(t *testing.T) {
+func TestConfidentialCaseRejectsExternalKeyAndLinkToOrdinaryCase(t *testing.T) {
 	t.Parallel()
 	p, _, secrets := newPair(t)
 	open := func(procedure, key, follows string) (engine.Result, error) {
@@ -458,7 +458,7 @@ func adoptText(t *testing.T, c *City, version int, text string) {
 	Must(t, c.Advance(t.Context(), at.Add(time.Minute)))
 }
 
-func TestConfidentialityHoldsWhenProcedureVersionChangesIt(t *testing.T) {
+func TestBackdatedCaseIsConfidentialIfCurrentProcedureVersionIs(t *testing.T) {
 	ctx, c := t.Context(), CityRunning(t, Replaced(ConfidentialPermit, "\nconfidential: true", ""))
 	keyed, follower := PermitOpening(""), PermitOpening("follower")
 	keyed.Key, keyed.At, follower.Follows, follower.At = "letter-7", time.Time{}, "letter-7", time.Time{}

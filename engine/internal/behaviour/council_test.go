@@ -135,7 +135,7 @@ func keysOf(cases []view.ListedCase) (keys []string) {
 }
 
 // Twenty working days from Monday 1 June end on Monday 29 June, and ten on Monday 15 June.
-func TestResultStaysMissedAfterALateAnswer(t *testing.T) {
+func TestCaseDeadlineStaysMarkedMissedAfterLateCompletion(t *testing.T) {
 	c := openCouncils(t, engine.Config{}, "ash")
 	c.receive("ash", "late")
 	c.receive("ash", "punctual")
@@ -170,7 +170,7 @@ func TestResultStaysMissedAfterALateAnswer(t *testing.T) {
 	}
 }
 
-func TestEventsDistinguishLateStepFromMissedResult(t *testing.T) {
+func TestExpiryEventsDistinguishStepDeadlineFromCaseDeadline(t *testing.T) {
 	c := openCouncils(t, engine.Config{}, "ash")
 	var got []string
 	Must(t, c.On(t.Context(), "late", func(_ context.Context, e view.Event) error {
@@ -211,7 +211,7 @@ func TestChildCaseExpiriesCountAsLateStepsNotMissedResults(t *testing.T) {
 	}
 }
 
-func TestTheTransferFormAlwaysListsTheReceivers(t *testing.T) {
+func TestTransferFormAlwaysListsPossibleTargetDistricts(t *testing.T) {
 	c := openCouncils(t, engine.Config{}, "ash", "birch")
 	c.receive("ash", "A")
 	gus := c.clerk("ash")
@@ -266,7 +266,7 @@ func TestACaseCostsAsManyStoreCallsWith168WardsAsWith3(t *testing.T) {
 }
 
 // Twenty working days end on Wednesday 1 July if they count from 3 June, and on Monday 29 June from 1 June.
-func TestEarlierReceiptAtOpeningNeedsConfirmationButNoBuiltin(t *testing.T) {
+func TestBackdatedOpeningNeedsConfirmationAndWorksWithBuiltinsDisabled(t *testing.T) {
 	c := openCouncils(t, engine.Config{Builtins: []string{}}, "ash")
 	c.advanceTo(time.June, 3)
 	letter := requestFor("A", "Potholes")

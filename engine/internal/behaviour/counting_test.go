@@ -121,7 +121,7 @@ func TestReplacementKeepsTimeOfReceiptOfVoidedCase(t *testing.T) {
 }
 
 // The closure moves the due date from 6 to 9 March. A size of 9 selects a limit that is four days longer.
-func TestTheAuditListsAReplacementThatNeededMoreTime(t *testing.T) {
+func TestAuditListsReplacementCaseFinishedAfterOriginalDueDate(t *testing.T) {
 	for _, x := range []struct {
 		size, signed       int
 		isClosed, isListed bool

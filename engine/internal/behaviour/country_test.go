@@ -243,7 +243,7 @@ func TestAnAuditFindsAlteredMetadata(t *testing.T) {
 
 // The database is rolled back, and a configuration record is lost. The record that begins the new epoch then takes the
 // same position in the log.
-func TestMetadataOfLostConfigLogRecordIsNotStored(t *testing.T) {
+func TestMetadataOfConfigChangeLostInDatabaseRestoreIsNotStored(t *testing.T) {
 	ctx, s := t.Context(), &SwappedStore{Store: VirtualCity(t).Store}
 	c, earlier := AnotherNode(t, s, nil), VirtualCity(t)
 	changed := Replaced(Ward, "binh: [desk]", "em: [desk]")

@@ -448,7 +448,7 @@ func TestABackupCopiesADamagedCase(t *testing.T) {
 
 // A backup stores a placeholder for a lost entry. A checkpoint that covered the placeholder would make the history look
 // rewritten once the entry is repaired.
-func TestPlaceholderForLostEntryIsNotCheckpointed(t *testing.T) {
+func TestBackupWithLostJournalEntryIsReportedCorruptWhenLogTreesAreRead(t *testing.T) {
 	c := newDamageCity(t, "")
 	c.damage("deleted", c.Open("").Case, 1)
 	to := memory.New(memory.Config{Virtual: true})

@@ -177,7 +177,7 @@ func TestDeploymentThatFailsWritesNothing(t *testing.T) {
 // withChecker are the edits that give the licence a second role.
 var withChecker = []string{"clerk: Clerk", "clerk: Clerk, checker: Checker", "owner: clerk", "owner: checker"}
 
-func TestDeploymentRollsBackANewRole(t *testing.T) {
+func TestDeploymentCanRevertToProcedureVersionWithoutNewlyAddedRole(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		bound := []string{"clerk: [desk]", "clerk: [desk], checker: [desk]", "[clerk]", "[clerk, checker]"}
 		d.start(d.files(2, 2, append(bound, withChecker...)...), 2, "")
@@ -185,7 +185,7 @@ func TestDeploymentRollsBackANewRole(t *testing.T) {
 	})
 }
 
-func TestDeploymentStillOffersTheRoleOfAReplacedVersion(t *testing.T) {
+func TestDistrictStillListsRoleOfReplacedOrWithdrawnProcedureVersion(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		bound := []string{"clerk: [desk]", "clerk: [desk], checker: [desk]", "[clerk]", "[clerk, checker]"}
 		d.start(d.files(2, 2, append(bound, withChecker...)...), 2, "")
@@ -218,7 +218,7 @@ func TestDeploymentKeepsManualVersionWithdrawal(t *testing.T) {
 	})
 }
 
-func TestDeploymentKeepsManualAdoptionAndItsBindings(t *testing.T) {
+func TestDeploymentKeepsManuallyAdoptedProcedureVersionAndRoleAssignments(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		second := licenceIn(d.files(1, 2, withChecker...))
 		Must(d.T, d.adopt(admin.Adoption{Files: second, Bindings: map[string][]string{"checker": {"desk"}}}))
@@ -250,7 +250,7 @@ func TestDeploymentWaitsForTheLegalDate(t *testing.T) {
 	})
 }
 
-func TestDeploymentKeepsManuallyScheduledVersion(t *testing.T) {
+func TestDeploymentKeepsManuallyScheduledProcedureVersion(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		Must(d.T, d.adopt(admin.Adoption{Files: licenceIn(d.files(1, 2)), On: April}))
 		const want = "version 2 of «Licence» is scheduled for 01/04/2026"
@@ -262,7 +262,7 @@ func TestDeploymentKeepsManuallyScheduledVersion(t *testing.T) {
 	})
 }
 
-func TestDeploymentOverridesItsOwnScheduleWithAWarning(t *testing.T) {
+func TestDeploymentOverridesProcedureVersionItScheduledEarlierAndWarns(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 2, "[An act]", `[An act], from: "2026-12-01"`), 1, "takes effect later")
 		wantInvalid(d.T, d.adopt(admin.Adoption{Files: licenceIn(d.files(3, 3))}), "is scheduled for 01/12/2026")
@@ -295,7 +295,7 @@ func (d *deployment) wantClosed(want bool) {
 // closesNovember16 is the edit that adds a closure to the keeper's file.
 var closesNovember16 = []string{"revision:", "closures: [{date: '2026-11-16', title: Storm}]\nrevision:"}
 
-func TestDeploymentReopensClosedDayOnlyThroughExportedFile(t *testing.T) {
+func TestDayOffIsRemovedByEditedConfigExportButNotByDeployment(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 1, closesNovember16...), 1, "")
 		d.start(d.files(3, 1), 1, "stay closed, although the file omits them: 2026-11-16")
@@ -313,7 +313,7 @@ func TestDeploymentReopensClosedDayOnlyThroughExportedFile(t *testing.T) {
 	})
 }
 
-func TestDeploymentStartsWithACalendarThatEndsBeforeAnOmittedClosure(t *testing.T) {
+func TestDeploymentAcceptsShorterCalendarThatEndsBeforeEarlierDayOff(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 1, closesNovember16...), 1, "")
 		d.start(d.files(3, 1, "2026-12-31", "2026-10-31"), 1, "")
@@ -326,7 +326,7 @@ func TestDeploymentStartsWithACalendarThatEndsBeforeAnOmittedClosure(t *testing.
 	})
 }
 
-func TestDeploymentKeepsAnOmittedWorkedDayIfItsCalendarAllows(t *testing.T) {
+func TestDeploymentKeepsMakeUpWorkdayOmittedFromFileIfCalendarAllows(t *testing.T) {
 	worksNovember21 := []string{"revision:", "worked: [{date: '2026-11-21', for: '2026-11-16', title: Swap}]\nrevision:"}
 	for name, edits := range map[string][]string{
 		"a shorter calendar": {"2026-12-31", "2026-10-31"},
@@ -348,7 +348,7 @@ func TestDeploymentKeepsAnOmittedWorkedDayIfItsCalendarAllows(t *testing.T) {
 	}
 }
 
-func TestManualDeploymentCanBeScheduled(t *testing.T) {
+func TestManuallyLoadedConfigTakesEffectOnScheduledDate(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		on := calendar.Zone{}.DateOf(Monday) + 3
 		Must(d.T, d.load(d.files(2, 2), admin.LoadOptions{On: on}))
@@ -358,7 +358,7 @@ func TestManualDeploymentCanBeScheduled(t *testing.T) {
 	})
 }
 
-func TestDeploymentKeepsTheRangeOfACalendarWithCases(t *testing.T) {
+func TestDeploymentCannotShortenCalendarOfDistrictThatHasCases(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 1, "2026-12-31", "2026-11-30"), 1, "")
 		opening := engine.Opening{Procedure: "licence"}
@@ -376,7 +376,7 @@ func TestDeploymentKeepsTheRangeOfACalendarWithCases(t *testing.T) {
 	})
 }
 
-func TestDeploymentAddsItsClosuresToTheCalendarThatIsKept(t *testing.T) {
+func TestDeploymentAppliesNewDaysOffEvenIfItsShorterCalendarIsRejected(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		opening := engine.Opening{Procedure: "licence"}
 		Must(d.T, ErrOf(d.city.AsOfficer("borough", "alice").OpenCase(d.Context(), opening)))
@@ -392,7 +392,7 @@ func TestDeploymentAddsItsClosuresToTheCalendarThatIsKept(t *testing.T) {
 	})
 }
 
-func TestDeploymentAddsNoDaysThatAScheduledCalendarLacks(t *testing.T) {
+func TestDeploymentCannotExtendCalendarBeyondItsScheduledReplacement(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		scheduled, err := source.Calendar("plain.yaml", []byte(Replaced(ownCalendar, `edition: "1"`, `edition: "2"`)))
 		Must(d.T, err)
@@ -425,7 +425,7 @@ func TestDeploymentStartsAfterAShippedProcedureHasChanged(t *testing.T) {
 
 // Release 0.5.0 stored a digest that did not cover procedure versions, and it started even if they had changed under
 // the same revision.
-func TestDeploymentStartsWithAnOldDigest(t *testing.T) {
+func TestDeploymentAcceptsConfigChecksumWrittenByOlderRelease(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		files := d.files(1, 1)
 		digest := fmt.Appendf(nil, "%x", sha256.Sum256([]byte(string(files["keeper.yaml"].Data)+ownCalendar)))

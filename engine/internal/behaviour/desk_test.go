@@ -115,7 +115,7 @@ func isNotYours(err error) bool {
 }
 
 // Each ward has an officer called Chi, and only the one in "ward" has signed.
-func TestAListByWorkerOmitsTheWorkOfANamesakeInAnotherDistrict(t *testing.T) {
+func TestOfficerFilterIgnoresOfficerWithSameIDInAnotherDistrict(t *testing.T) {
 	d := newTwoWards(t)
 	testcity.Must(t, d.send("ward", "chi", d.receive("near", "Minh").Case, "sign"))
 
@@ -238,7 +238,7 @@ func TestReceivingDeskCannotSeeRelatedCases(t *testing.T) {
 	}
 }
 
-func TestReceivingDeskHasRightsOnlyWhileConfigLogsGrantThem(t *testing.T) {
+func TestDeskLosesAccessToOtherDistrictsCaseWhenRoleOrProvinceChanges(t *testing.T) {
 	merged := func(name string) string {
 		return strings.Replace(wardOfProvince("merged"), "province:", "continues: "+name+"\nprovince:", 1)
 	}
@@ -277,7 +277,7 @@ func TestReceivingDeskHasRightsOnlyWhileConfigLogsGrantThem(t *testing.T) {
 	}
 }
 
-func TestProvinceIsKeptInTheExportedFile(t *testing.T) {
+func TestExportedDistrictConfigIncludesProvince(t *testing.T) {
 	exported, err := admin.For(newTwoWards(t).Client).DistrictFile(t.Context())
 	if err != nil || !strings.Contains(exported.File, "\nprovince: tinh\n") {
 		t.Errorf("DistrictFile = %q, %v; want the line «province: tinh»", exported.File, err)

@@ -8,7 +8,7 @@ import (
 )
 
 // The district and the id of a plan are the key of its item, and must not be repeated in the value.
-func TestStoredPlanOmitsDistrictAndID(t *testing.T) {
+func TestStoredJSONOfScheduledConfigChangeOmitsDistrictAndID(t *testing.T) {
 	const stored = `{"at":"2026-03-03T00:00:00Z","by":"an","name":"ward.yaml","file":"YQ==","beside":{"vn":"Yg=="},"base":"Yw==",` +
 		`"author":{"District":"ward","Officer":"an"},"rights":["ward"],"alone":true}`
 	plan := districts.Plan{District: "ward", ID: "2026-03-03-0a1b2c3d"}

@@ -97,7 +97,7 @@ func TestRefusalsCarryStructuredArguments(t *testing.T) {
 	}
 }
 
-func TestRefusalOfNonAssigneeTransitionNamesNoOfficer(t *testing.T) {
+func TestRefusalOfApplicantOnlyTransitionNamesNoOfficer(t *testing.T) {
 	c := CityRunning(t, strings.Replace(ProcedureTexts["permit"], "everywhere:\n", "everywhere:\n  ask: {title: Hỏi | Ask, by: applicant}\n", 1))
 	id := c.Open("").Case
 	c.MustDo(id, engine.Claim, "an", Monday)

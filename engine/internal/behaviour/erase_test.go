@@ -52,7 +52,7 @@ func TestErasureAlsoRemovesValuesFromRelatedCases(t *testing.T) {
 	}
 }
 
-func TestTheEnginesOwnValuesCannotBeErasedByName(t *testing.T) {
+func TestErasingEngineInternalFieldsIsRefused(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	_, err := c.Do(t.Context(), id, Erasure("name"))
@@ -64,7 +64,7 @@ func TestTheEnginesOwnValuesCannotBeErasedByName(t *testing.T) {
 	}
 }
 
-func TestAnInterruptedErasureSparesLaterNotes(t *testing.T) {
+func TestResumedErasureKeepsNotesWrittenAfterItWasInterrupted(t *testing.T) {
 	db := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c := CityWith(t, engine.Config{Store: db}, ProcedureTexts["permit"])
 	c.Load(policeOfEveryRole)

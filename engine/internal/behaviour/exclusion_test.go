@@ -30,7 +30,7 @@ func (s *caseRefusingStore) Commit(ctx context.Context, changes []store.Change) 
 	return s.Store.Commit(ctx, changes)
 }
 
-func TestAnExclusionReachesTheDescendantsOfAChildThatFails(t *testing.T) {
+func TestOfficerExclusionReachesGrandchildCaseEvenIfChildUpdateFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		texts := PartTexts()

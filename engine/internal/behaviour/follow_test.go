@@ -86,7 +86,7 @@ func TestAuditDetectsForgedPredecessorInOpening(t *testing.T) {
 	}
 }
 
-func TestACaseIsSimilarByTheOldNameAndTheCorrectedOne(t *testing.T) {
+func TestSimilarCasesMatchesBothOldAndCorrectedApplicantName(t *testing.T) {
 	c := licenceCity(t)
 	first, err := c.OpenCase(t.Context(), openLicence(3, Monday))
 	Must(t, err)
@@ -101,7 +101,7 @@ func TestACaseIsSimilarByTheOldNameAndTheCorrectedOne(t *testing.T) {
 	}
 }
 
-func TestRetryReturnsFirstResultAfterOtherApplicantsPredecessorIsVoided(t *testing.T) {
+func TestRetriedOpeningReturnsSameCaseAfterLinkedEarlierCaseIsVoided(t *testing.T) {
 	c := CityRunning(t, permitWithNumber)
 	earlier := filer{name: "Hà Văn Tư"}.file(c, march(2, 9)).ID
 	o := filer{name: "Lê Thị Mai"}.opening()

@@ -124,7 +124,7 @@ func TestAnApplicantsFormHasOnlyTheirOwnQuestions(t *testing.T) {
 	}
 }
 
-func TestAnApplicantCannotMoveTheDueDate(t *testing.T) {
+func TestApplicantCannotSetFieldsThatDetermineDueDate(t *testing.T) {
 	c := cityWithLimits(t)
 	_, err := c.OpenCase(t.Context(), awning(engine.ActorApplicant, map[string]any{"listed": true, "online": false, "width": 13}))
 	if got := refusedKeys(t, err); got != "listed:not_accepted online:not_accepted width:invalid" {

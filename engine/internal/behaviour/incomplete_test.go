@@ -60,7 +60,7 @@ func withoutThePlan() engine.Opening {
 	return engine.Opening{Procedure: "permit", Command: engine.Command{ID: "visit", Input: input}}
 }
 
-func TestAnIncompleteApplicationGetsItsWrittenRequest(t *testing.T) {
+func TestOpeningIncompleteApplicationIssuesRequestForMissingDocuments(t *testing.T) {
 	for _, isOnline := range []bool{false, true} {
 		c := cityRunningStalls(t, fmt.Sprintf(stallPermit, isOnline))
 		desk := c.AsOfficer("ward", "binh")
@@ -103,7 +103,7 @@ func TestAnIncompleteApplicationMayHaveBeenReceivedEarlier(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestNoIncompleteCaseIsOpenedIfItsRequestWouldBeRefused(t *testing.T) {
+func TestIncompleteCaseIsNotOpenedIfMissingDocumentsCannotBeRequested(t *testing.T) {
 	c := cityRunningStalls(t, `
 language: 1
 procedure: permit

@@ -127,7 +127,7 @@ func TestEquivalentInputEncodingsGiveSameCommand(t *testing.T) {
 	}
 }
 
-func TestTextThatLooksLikeAnUploadIsTheValueOfItsField(t *testing.T) {
+func TestTextFieldAcceptsValueThatLooksLikeUploadID(t *testing.T) {
 	c, _, _ := cityWithAttachments(t)
 	for _, name := range []string{ScanID, engine.OnPaper} {
 		opening := PermitOpening("")

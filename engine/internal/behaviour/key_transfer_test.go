@@ -159,7 +159,7 @@ func TestKeyFindsSuccessorCaseAfterSenderAndReceiverMerge(t *testing.T) {
 	wantCaseOfKey(t, c.clerk("oak"), "A", successor)
 }
 
-func TestARetryByKeyIsNotExecutedAgainAfterATransfer(t *testing.T) {
+func TestCommandRetriedByExternalKeyIsNotExecutedAgainAfterTransfer(t *testing.T) {
 	c := openCouncils(t, engine.Config{}, "ash", "birch")
 	first := c.receive("ash", "A")
 	note := noteCommand()
@@ -195,7 +195,7 @@ func TestKeyFindsFirstCaseAsOfTimeBeforeTransfer(t *testing.T) {
 	}
 }
 
-func TestTheReplacementOfASuccessorTakesOverItsKey(t *testing.T) {
+func TestReplacementOfTransferredCaseInheritsItsExternalKey(t *testing.T) {
 	c := openCouncils(t, engine.Config{}, "ash", "birch")
 	c.receive("ash", "A")
 	c.transfer("ash", "A", "birch")

@@ -152,7 +152,7 @@ func TestReminderStaysUntilAssigneeActs(t *testing.T) {
 	l.CheckAudit()
 }
 
-func TestAnExplanationIsOwedUntilItIsGiven(t *testing.T) {
+func TestRequestForExplanationStaysInOfficersWorkListUntilAnswered(t *testing.T) {
 	l := newLed(t)
 	l.mustSend("binh", engine.Command{Event: "withdraw"}, "")
 	l.wantRefusal(casefile.CodeClosed, "son", engine.Command{Event: engine.Remind})
@@ -190,7 +190,7 @@ func TestAnExplanationIsOwedUntilItIsGiven(t *testing.T) {
 	l.CheckAudit()
 }
 
-func TestAReviewRemovesNoFinding(t *testing.T) {
+func TestAcceptingOrReturningAnswerToFindingDoesNotRemoveFinding(t *testing.T) {
 	l := newLed(t)
 	findings := len(l.seenBy("son").Findings)
 	last := l.answerFinding("uyen", "we were short of staff")

@@ -152,7 +152,7 @@ func TestNodesServeTwoWardsBesideALockedOne(t *testing.T) {
 	answersWithinASecond(t, c, 0, tries, "locked")
 }
 
-func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
+func TestCitusKeepsServingWardsOnHealthyWorkerWhileAnotherIsDown(t *testing.T) {
 	for _, how := range []string{"dead", "hung"} {
 		t.Run(how, func(t *testing.T) {
 			cluster := pgtest.OwnCitus(t)
@@ -204,7 +204,7 @@ func TestCitusServesTheWardsBesideAWorkerThatIsDown(t *testing.T) {
 	}
 }
 
-func TestCitusDeliversStepsOnceWhileEitherWorkerIsDown(t *testing.T) {
+func TestCitusDeliversCrossDistrictRequestOnceDespiteOutageOfEitherWorker(t *testing.T) {
 	checkStepsThroughOutages(districtsOnTwoWorkers(t))
 }
 

@@ -149,7 +149,7 @@ func TestRunOnceReportsMessagesUndeliveredToSlowDistrict(t *testing.T) {
 	})
 }
 
-func TestOneOfTwoNodesSweeps(t *testing.T) {
+func TestOnlyOneOfTwoNodesSweepsExpiredTimers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		s := memory.New(memory.Config{})
@@ -255,7 +255,7 @@ func (s *refencingStore) Commit(ctx context.Context, changes []store.Change) ([]
 
 // A sweep renews its lease for the next page while the cases of the previous page are still being processed. Those
 // cases must be written under the fence with which they were read.
-func TestASweepKeepsTheFenceOfEachPage(t *testing.T) {
+func TestTimerSweepWritesEachCaseWithFencingTokenItWasReadUnder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const cases = 20
 		time.Sleep(time.Until(Monday))

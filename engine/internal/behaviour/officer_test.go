@@ -34,7 +34,7 @@ func whyListed(c *City, officer, id string) view.WorkReason {
 	return ""
 }
 
-func TestColleaguesSeeAReturnedCaseUntilItIsLocked(t *testing.T) {
+func TestReturnedCaseStaysInColleaguesWorkListsUntilAssigneeClaimsIt(t *testing.T) {
 	c := VirtualCity(t)
 	returned := returnedToBinh(c)
 	unclaimed := c.OpenNow()
@@ -60,7 +60,7 @@ func TestColleaguesSeeAReturnedCaseUntilItIsLocked(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestOnlyWhoMayAssignIsOfferedTheNextOfficer(t *testing.T) {
+func TestTransitionFormOffersAssigneeChoiceOnlyToOfficersWhoMayAssign(t *testing.T) {
 	c := StaffedCity(t)
 	Must(t, c.Advance(t.Context(), Monday))
 	id := c.OpenNow()
@@ -94,7 +94,7 @@ func TestOnlyWhoMayAssignIsOfferedTheNextOfficer(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnExcludedOfficerGetsAConfidentialCaseNeitherByReturnNorByName(t *testing.T) {
+func TestConfidentialCaseIsNeverReturnedOrAssignedToExcludedOfficer(t *testing.T) {
 	c := CityRunning(t, ConfidentialPermit)
 	id := c.OpenNow()
 	c.Act(id, "pass", "an")

@@ -15,7 +15,7 @@ import (
 )
 
 // The permit's first step is due on 3 March, and its result on the 9th.
-func TestADelayNamesOnlyALimitThatIsStillMissed(t *testing.T) {
+func TestOverdueListIgnoresDeadlineMissesThatWereLaterCancelled(t *testing.T) {
 	wantDelay := func(c *City, id string, today int, dueDay int) {
 		t.Helper()
 		Must(t, c.Advance(t.Context(), march(today, 9)))
@@ -39,7 +39,7 @@ func TestADelayNamesOnlyALimitThatIsStillMissed(t *testing.T) {
 	wantDelay(c, id, 12, 11)
 }
 
-func TestAReminderIsNotWordedAsAWarning(t *testing.T) {
+func TestReminderAfterDueDateSaysStillOverdue(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	Must(t, c.Advance(t.Context(), march(12, 9)))
@@ -56,7 +56,7 @@ func TestAReminderIsNotWordedAsAWarning(t *testing.T) {
 }
 
 // The licence was received on 4 March, and its corrected size gives it eight working days instead of four.
-func TestABackdatedReceiptFollowsACorrectedLimit(t *testing.T) {
+func TestPrintedDueDateReflectsBackdatingAndCorrectedTimeLimitInEitherOrder(t *testing.T) {
 	earlier := because(engine.ReceivedEarlier, "binh", march(6, 9), engine.KeyStated, "2026-03-04T09:00")
 	larger := because(engine.Correct, "binh", march(6, 9), "size", "9")
 	for _, corrections := range [][]engine.Command{{earlier, larger}, {larger, earlier}} {

@@ -273,7 +273,7 @@ func TestErasurePropagatesToRequestsByFieldName(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnErasureInARequestSparesTheBackupsOfItsParent(t *testing.T) {
+func TestErasingFilesInChildRequestKeepsThemInParentCaseBackup(t *testing.T) {
 	c := newInspection(t)
 	c.answer("inspect")
 	for _, document := range []string{"form", "minutes"} {

@@ -229,7 +229,7 @@ func TestApplicantAnswersTwoChildRequestsOneAtATime(t *testing.T) {
 	c.wantNothingMissing("after both uploads")
 }
 
-func TestAnUploadGoesToTheRequestThatTheApplicantSaw(t *testing.T) {
+func TestApplicantsReplyGoesToDisplayedRequestEvenIfRequestOrderChanges(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	c.police.Act(c.child(1), "request", "dung")
 	seen := c.firstAsk()
@@ -363,7 +363,7 @@ func TestConfidentialChildIsHiddenInNonConfidentialParent(t *testing.T) {
 	}
 }
 
-func TestOnlyThoseWhoHandOutAReceiptGetItsCode(t *testing.T) {
+func TestReceiptAccessCodeIsShownOnlyToFrontDeskStaff(t *testing.T) {
 	c := StaffedCity(t)
 	c.Load(StaffedWard + "leave:\n  - {officer: binh, from: '2026-03-02', to: '2026-03-06', substitute: dung}\n")
 	id := c.Open("").Case

@@ -76,7 +76,7 @@ func (a archive) pay(transfer string, amount int) error {
 	return ErrOf(a.program("payment").Do(a.T.Context(), a.search, cmd))
 }
 
-func TestOnlyTheWholeFeeFromTheBankEndsAPayment(t *testing.T) {
+func TestBankPaymentIsAcceptedOnlyOnceAndOnlyForFullFee(t *testing.T) {
 	a, ctx := chargedSearch(t), t.Context()
 	listed, err := a.program("payment").Cases(ctx, view.Query{Task: "payment"})
 	Must(t, err)
@@ -138,7 +138,7 @@ func TestTheBankReadsTheFeeButNoNoteOrDocument(t *testing.T) {
 	a.CheckAudit()
 }
 
-func TestTheBankCannotConfirmWhatTheCashierHasTaken(t *testing.T) {
+func TestBankPaymentIsRefusedAfterFeeWasPaidInCash(t *testing.T) {
 	a := chargedSearch(t)
 	inCash := engine.Command{Event: "paid", Actor: "cole", Input: map[string]any{"fee_paid": 15}}
 	Must(t, ErrOf(a.Do(t.Context(), a.search, inCash)))
@@ -192,7 +192,7 @@ func TestAPaymentThatComesTooLateIsRefusedAndAccusesNobody(t *testing.T) {
 	a.CheckAudit()
 }
 
-func TestNoWorkerConfirmsAPayment(t *testing.T) {
+func TestBackgroundTaskWorkerCannotConfirmPayment(t *testing.T) {
 	ctx := t.Context()
 	var seen []string
 	worker := func(_ context.Context, c view.CaseDetail) (engine.Command, error) {

@@ -100,7 +100,7 @@ func (q *questioning) erase(district, head, id, field string) {
 	Must(q.T, q.do(district, id, engine.Command{Event: engine.Erase, Actor: head, Input: input}))
 }
 
-func TestOnlyTheAskedOfficeReadsTheQuestion(t *testing.T) {
+func TestConsultationQuestionIsHiddenFromApplicantAndUnaskedUnits(t *testing.T) {
 	for _, name := range []string{"safety", "brigade:prevention"} {
 		q := newQuestioning(t, name, "answers: [ward]\n")
 		request := q.request().ID
@@ -138,21 +138,21 @@ func TestReadingOnlyTheQuestionIsLogged(t *testing.T) {
 	}
 }
 
-func TestDeskReadsQuestionOfDeclinedRequest(t *testing.T) {
+func TestRequestingOfficeCanReadQuestionOfDeclinedConsultation(t *testing.T) {
 	q := newQuestioning(t, "safety", "")
 	if got := q.shownTo("ward", "an", q.request().ID).Question; got != exitQuestion {
 		t.Errorf("the desk reads %q", got)
 	}
 }
 
-func TestDeskCannotAnswerForChosenOfficeThatHasNotObjected(t *testing.T) {
+func TestDeclinedAdHocConsultationOpensNoLocalFallbackRequest(t *testing.T) {
 	q := newQuestioning(t, "brigade:prevention", "")
 	if requests := q.Row("ward", q.parent).Children; len(requests) != 1 || !requests[0].IsDeclined {
 		t.Errorf("the requests are %+v, want only the declined one", requests)
 	}
 }
 
-func TestTheDeskAnswersForAnObjectorThatCannotBeAskedAgain(t *testing.T) {
+func TestRequestingOfficeCanRecordAnswerForObjectorThatNowRefusesRequests(t *testing.T) {
 	q := newQuestioning(t, "brigade:prevention", "answers: [ward]\n")
 	q.objectWithFile()
 	q.Load(askedBrigade + "answers: [town]\n")
@@ -212,7 +212,7 @@ func TestAskingOfficeCanOpenOnlyTheAnswersAttachment(t *testing.T) {
 	q.CheckAudit()
 }
 
-func TestAWithdrawnAnswerToAQuestionLeavesNoFile(t *testing.T) {
+func TestAttachmentOfWithdrawnConsultationAnswerIsNotFound(t *testing.T) {
 	q := newQuestioning(t, "safety", "answers: [ward]\n")
 	ref := q.objectWithFile()
 	request := q.request().ID

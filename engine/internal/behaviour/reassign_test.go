@@ -85,7 +85,7 @@ func TestNewAssigneeIsNotChargedWithEarlierDelay(t *testing.T) {
 }
 
 // The operator reassigns only the cases that the leader named as the actor may see.
-func TestAReassignmentLeavesConfidentialCasesOut(t *testing.T) {
+func TestBulkReassignmentHidesConfidentialCasesAndSkipsExcludedOfficer(t *testing.T) {
 	p := newConfidential(t, true)
 	p.MustDo(p.id, engine.Claim, "an", time.Time{})
 	for leader, want := range map[string]int{"son": 0, "an": 1} { // An may see it, but Binh is excluded

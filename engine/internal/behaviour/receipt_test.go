@@ -110,7 +110,7 @@ func TestTimeOfReceiptSelectsProcedureVersion(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestCaseMustBeVoidedIfItCannotMigrateToVersionAtReceipt(t *testing.T) {
+func TestBackdatingReceiptToIncompatibleProcedureVersionRequiresVoidingCase(t *testing.T) {
 	c := licenceCity(t)
 	adoptLicence(c, 2, march(9, 0), "stops: [collect]", "stops: [collect, ask]")
 	later := mustOpen(c, openLicence(3, march(9, 8)))
@@ -133,7 +133,7 @@ func TestCaseMustBeVoidedIfItCannotMigrateToVersionAtReceipt(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestEarlierReceiptSelectsVersionThenInForceUnlessWithdrawn(t *testing.T) {
+func TestBackdatedCaseUsesProcedureVersionThenInForceUnlessWithdrawn(t *testing.T) {
 	c := licenceCity(t)
 	adoptLicence(c, 2, march(3, 0), needsAPlan...)
 	adoptLicence(c, 3, march(4, 0))
@@ -172,7 +172,7 @@ func TestEarlierReceiptSelectsVersionThenInForceUnlessWithdrawn(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
+func TestReplacementCaseInheritsExternalKeyOfVoidedCase(t *testing.T) {
 	c := licenceCity(t)
 	opening := func(key, follows string, size int) engine.Opening {
 		o := openLicence(size, time.Time{})
@@ -229,7 +229,7 @@ func TestAReplacementTakesTheKeyOfAVoidedCase(t *testing.T) {
 
 // Otherwise the desk could state a false time of receipt, withdraw that statement, and keep the older procedure version
 // without anybody noticing.
-func TestOnlyHeadCanDeclineEarlierReceiptIfCaseCannotMigrate(t *testing.T) {
+func TestOnlyManagerCanDeclineBackdatingIfCaseCannotMigrateToCurrentVersion(t *testing.T) {
 	c := licenceCity(t)
 	adoptLicence(c, 2, march(9, 0), halfTheTime...)
 	open, ended := mustOpen(c, receivedOn("2026-03-06T09:00", march(9, 8))), mustOpen(c, receivedOn("2026-03-06T09:00", march(9, 8)))
@@ -278,7 +278,7 @@ func wantPreview(c *City, id string, o engine.Opening, texts ...string) {
 	}
 }
 
-func TestCaseShowsCaveatAboutItsProcedureVersion(t *testing.T) {
+func TestCaseWarnsWhenItsProcedureVersionRestsOnUnconfirmedBackdating(t *testing.T) {
 	c := licenceCity(t)
 	neighbour := mustOpen(c, openLicence(3, march(6, 9)))
 	adoptLicence(c, 2, march(9, 0), halfTheTime...)

@@ -105,7 +105,7 @@ func (k booths) refusedInEast() engine.Result {
 	return k.do(k.open("east", vendor.booth(), ""), "refuse", anyReason)
 }
 
-func TestACaseIsEitherReopenedOrContinued(t *testing.T) {
+func TestRefiledCaseCannotBeReopenedUntilRefilingIsVoided(t *testing.T) {
 	k := newBooths(t, boothProcedure)
 	withdrawn := k.do(k.open("east", vendor.booth(), ""), "withdraw", anyReason)
 	reopen := engine.Command{Event: engine.Reopen, Actor: "mai", Input: anyReason}
@@ -126,7 +126,7 @@ func TestACaseIsEitherReopenedOrContinued(t *testing.T) {
 	correct(withdrawn, engine.Reopen)
 }
 
-func TestAnOpeningGoesOnDuringAnOutageOfAnotherDistrict(t *testing.T) {
+func TestOpeningCaseSucceedsWhileAnotherDistrictIsDown(t *testing.T) {
 	for _, down := range []string{"north", "east"} {
 		k := newBooths(t, boothProcedure)
 		k.refusedInEast()
@@ -166,7 +166,7 @@ func TestAnErasureNamesTheDistrictsThatStillHoldATransferredCopy(t *testing.T) {
 	k.CheckAudit()
 }
 
-func TestAnErasureNamesTheCopiesBeyondAReplacement(t *testing.T) {
+func TestErasedVoidedCaseListsDistrictsHoldingCopiesOfItsReplacement(t *testing.T) {
 	k := newBooths(t, boothProcedure)
 	voided := k.do(k.open("east", vendor.booth(), ""), engine.Void, anyReason)
 	Must(t, ErrOf(k.InDistrict("east").Do(t.Context(), voided.Case, engine.Command{Event: engine.Confirm, Actor: "son"})))

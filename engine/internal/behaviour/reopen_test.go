@@ -220,7 +220,7 @@ func TestReopeningIsRefusedForVoidedRefiledOrLongEndedCase(t *testing.T) {
 }
 
 // Ten working days from Monday 2 March end on the 16th. With 5 and 6 March closed, they end on the 18th.
-func TestAClosureAfterTheEndingLengthensTheTimeToReopen(t *testing.T) {
+func TestRetroactiveDaysOffExtendDeadlineForReopeningCase(t *testing.T) {
 	c := licenceCity(t)
 	inTime, tooLate := newLicence(c), newLicence(c)
 	for _, id := range []string{inTime, tooLate} {
@@ -237,7 +237,7 @@ func TestAClosureAfterTheEndingLengthensTheTimeToReopen(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestALapseIsCancelledIfTheApplicantCameInTime(t *testing.T) {
+func TestLapsedCaseCanBeReopenedIfApplicantSuppliedDocumentsInTime(t *testing.T) {
 	c := licenceCity(t)
 	id := newLicence(c)
 	request := because("request", "chi", march(2, 10))
@@ -323,7 +323,7 @@ func TestCaseReceivedOnPaperIsTimedFromStatedReceipt(t *testing.T) {
 
 // An assignee who overruns a step by days cannot blame a gap of one minute between ending and reopening. But if the
 // limit runs out during the gap, the overrun is charged to whoever ended the case.
-func TestGapBeforeReopeningExcusesOnlyDelayItCaused(t *testing.T) {
+func TestUnitThatEndedReopenedCaseIsChargedOnlyWithDelayWhileItWasClosed(t *testing.T) {
 	for unit, reopenedAt := range map[string]time.Time{"office": march(2, 10).Add(time.Minute), "desk": march(5, 9)} {
 		c := licenceCity(t)
 		id := newLicence(c)
@@ -348,7 +348,7 @@ func TestGapBeforeReopeningExcusesOnlyDelayItCaused(t *testing.T) {
 
 // A correction that still awaits confirmation when the case ends must not be lost. Otherwise a late case could be made
 // punctual by finishing it before the head confirms.
-func TestPendingEarlierReceiptSurvivesCaseEnding(t *testing.T) {
+func TestPendingBackdatingOfReceiptCanBeConfirmedAfterCaseEnds(t *testing.T) {
 	for _, ending := range [][]string{{"sign", "give"}, {"withdraw"}} {
 		c := licenceCity(t)
 		o := openLicence(3, march(11, 9))
@@ -382,7 +382,7 @@ func TestPendingEarlierReceiptSurvivesCaseEnding(t *testing.T) {
 
 // The opinion is asked for on Monday the 2nd, and due on Wednesday. The suspension takes the five working days from
 // the 3rd to the 9th, so it is then due on the 11th.
-func TestARequestKeepsTheWholeSuspensionOfAReopenedCase(t *testing.T) {
+func TestChildRequestDueDateMovesByWholeSuspensionOfReopenedParent(t *testing.T) {
 	const halt = "      halt: {title: Halt, needs: [reason], suspends: 20 days}\n"
 	permit := Replaced(ProcedureTexts["permit"], "      answered:", halt+"      answered:")
 	permit = Replaced(permit, "procedure: opinion, at: police", "at: police, within: 2 working days, silence: agrees")

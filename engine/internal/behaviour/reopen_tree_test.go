@@ -197,7 +197,7 @@ func TestAWaitingParentWaitsForAReopenedChild(t *testing.T) {
 	f.CheckAudit()
 }
 
-func TestRefusedParentRollsBackOnlyIfHeadConfirms(t *testing.T) {
+func TestRefusedParentCaseReopensAfterChildChangesAnswerOnlyIfHeadConfirms(t *testing.T) {
 	refused := func() caseTree {
 		f := newCaseTree(t)
 		f.inChild(1, "agree", march(3, 9))
@@ -264,7 +264,7 @@ func TestRollbackCancelsLaterTransitionsSlipsAndChildren(t *testing.T) {
 	f.CheckAudit()
 }
 
-func TestParentProceedsWithCaveatWhileRollbackIsPending(t *testing.T) {
+func TestParentCaseContinuesWithWarningAfterChildWithdrawsItsAnswer(t *testing.T) {
 	f := newCaseTree(t)
 	f.inChild(0, "agree", march(2, 10))
 	f.inChild(1, "agree", march(2, 10))
@@ -287,7 +287,7 @@ func TestParentProceedsWithCaveatWhileRollbackIsPending(t *testing.T) {
 	f.CheckAudit()
 }
 
-func TestNoGuardIsDecidedOnAnswerWithPendingRollback(t *testing.T) {
+func TestConditionalTransitionWaitsWhileWithdrawnChildAnswerAwaitsDecision(t *testing.T) {
 	f := newCaseTree(t, "after: all children, to: collect", `after: all children, choose: [{when: "outcomes.all(o, o == 'done')", to: collect}, {to: refused}]`)
 	f.inChild(0, "agree", march(2, 10))
 	f.inChild(1, "agree", march(2, 10))
@@ -301,7 +301,7 @@ func TestNoGuardIsDecidedOnAnswerWithPendingRollback(t *testing.T) {
 	f.CheckAudit()
 }
 
-func TestAHeadConfirmsANewPlanAfterAnOfficeHasAnswered(t *testing.T) {
+func TestReplacingDocumentNeedsConfirmationOnceConsultedOfficeHasAnswered(t *testing.T) {
 	f := newCaseTree(t,
 		"\ndata:", "\ndocuments: {plan: Bản vẽ | Plan}\ndata:",
 		"by: [desk], issues: receipt", `by: [applicant, desk], needs: ["plan?"], issues: receipt`,
@@ -321,7 +321,7 @@ func TestAHeadConfirmsANewPlanAfterAnOfficeHasAnswered(t *testing.T) {
 }
 
 // The head is asked to confirm the rollback only after an earlier request for confirmation has been answered.
-func TestRollbackWaitsForEarlierConfirmationRequest(t *testing.T) {
+func TestParentCaseRollbackIsRequestedOnlyAfterPendingCorrectionIsDecided(t *testing.T) {
 	f := newCaseTree(t)
 	f.inChild(0, "agree", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
@@ -356,7 +356,7 @@ func TestReopeningAParentReopensTheChildrenThatItClosed(t *testing.T) {
 	f.CheckAudit()
 }
 
-func TestSilenceWhileAChildWasClosedIsNoAnswer(t *testing.T) {
+func TestChildRequestExpiringWhileClosedDoesNotCountAsTacitAgreement(t *testing.T) {
 	f := newCaseTree(t, "      recall:", "      silent: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall:")
 	f.do("", engine.Command{Event: "withdraw", Actor: "binh", At: march(2, 11)})
 	f.do("", because(engine.Reopen, "binh", march(6, 9)))

@@ -291,7 +291,7 @@ func (l *country) checkChargedTime(a engine.Result) {
 
 // People, units, wards, bindings, leave and closures change in any order while cases are
 // open. No work is lost, and no journal depends on who queried or swept, or when.
-func TestCasesOutliveEveryReorganisation(t *testing.T) {
+func TestRandomReorganisationsLoseNoOpenCase(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(r *rapid.T) {
 		l := &country{T: r, now: Monday}

@@ -109,7 +109,7 @@ func playCases(t *testing.T, node func() *City) {
 
 // A node with warm caches decides each command on the case that its last decision left. A restarted node rebuilds the
 // case from the journal.
-func TestAWarmNodeAndARestartedOneWriteTheSameJournals(t *testing.T) {
+func TestNodeWritesSameJournalsWithWarmCacheAsAfterRestart(t *testing.T) {
 	testenv.NeedFull(t)
 	t.Parallel()
 	warm := newTwin(t)()

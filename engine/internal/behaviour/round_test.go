@@ -26,7 +26,7 @@ import (
 
 // The scenarios P20 and P21 in package enginetest have the rules of rounds and objections.
 
-func TestANewAnswerChangesTheParentOnlyIfItsHeadConfirms(t *testing.T) {
+func TestChangedAnswerOfChildCaseAffectsParentOnlyIfParentsUnitHeadConfirms(t *testing.T) {
 	decline := engine.Command{Event: engine.Decline, Actor: "chi", At: march(4, 9), Input: map[string]any{engine.KeyReason: "the permit is right"}}
 	for name, x := range map[string]struct {
 		decision      engine.Command
@@ -64,7 +64,7 @@ func TestANewAnswerChangesTheParentOnlyIfItsHeadConfirms(t *testing.T) {
 }
 
 // An objection can miss its deadline through no fault of the office, as when a restore has lost it.
-func TestAnOfficeCanStillAnswerAfterItsSilenceWasCounted(t *testing.T) {
+func TestOfficeCanReopenAndAnswerOpinionRequestThatExpiredUnanswered(t *testing.T) {
 	f := newCaseTree(t, "      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
 	f.inChild(1, "agree", march(3, 9))
 	Must(t, f.Advance(t.Context(), march(9, 9)))
@@ -90,7 +90,7 @@ func TestAnOfficeCanStillAnswerAfterItsSilenceWasCounted(t *testing.T) {
 }
 
 // The request is reopened on Monday 9 March, so the office has until Tuesday at 17:00.
-func TestAnOfficeCannotStallACaseByReopeningItsSilence(t *testing.T) {
+func TestReopenedOpinionRequestExpiresAgainSoParentCaseProceeds(t *testing.T) {
 	f := newCaseTree(t, "      recall: {", "      silence: {title: Im lặng | Silence, after: expiry, to: agreed}\n      recall: {")
 	Must(t, f.Advance(t.Context(), march(9, 9)))
 	f.inChild(0, engine.Reopen, march(9, 10))
@@ -108,7 +108,7 @@ func TestAnOfficeCannotStallACaseByReopeningItsSilence(t *testing.T) {
 }
 
 // Silence ends the request on 5 March. Two closed days make it due on the 9th, when the office no longer has it.
-func TestReopeningDoesNotChangeWhetherASilenceWasLate(t *testing.T) {
+func TestReopeningExpiredOpinionRequestDoesNotChangeWhetherItWasOverdue(t *testing.T) {
 	for name, x := range map[string]struct {
 		closures string
 		isLate   bool
@@ -137,7 +137,7 @@ func TestReopeningDoesNotChangeWhetherASilenceWasLate(t *testing.T) {
 	}
 }
 
-func TestADistrictFindsARequestFromElsewhereByItsNumber(t *testing.T) {
+func TestAskedDistrictFindsChildCaseByNumberButNotItsParent(t *testing.T) {
 	now := Monday
 	c := CityWith(t, engine.Config{
 		Store:       memory.New(memory.Config{}),
@@ -204,7 +204,7 @@ func (s silenceHider) Log(ctx context.Context, district string, after int64) ite
 	}
 }
 
-func TestTheAuditCatchesSilenceThatIsRecordedAsAnAnswer(t *testing.T) {
+func TestAuditDetectsExpiredOpinionRequestRecordedAsAnswered(t *testing.T) {
 	s, now := memory.New(memory.Config{}), Monday
 	c := CityWith(t, engine.Config{
 		Store:       silenceHider{s},
@@ -233,7 +233,7 @@ func TestTheAuditCatchesSilenceThatIsRecordedAsAnAnswer(t *testing.T) {
 	}
 }
 
-func TestNoCaseMigratesAwayFromAnObjection(t *testing.T) {
+func TestMigrationSkipsCaseIfNewVersionWouldDropAnotherOfficesObjection(t *testing.T) {
 	edits := []string{
 		`choose: [{when: "outcomes.all(o, o == 'done')", to: sign}, {to: refused}]`,
 		`choose: [{when: "visits.ask > 5", to: refused}, {to: sign}]`,

@@ -49,7 +49,7 @@ func isRefusedWith(err error, code casefile.Code) bool {
 	return ok && refused.Detail.Code == code
 }
 
-func TestRulingSurvivesReopeningAndErasureOfItsReason(t *testing.T) {
+func TestExcusedDelayStaysExcusedAfterCaseIsReopenedAndReasonIsErased(t *testing.T) {
 	l := newLed(t)
 	l.MustDo(l.id, "withdraw", "an", time.Time{})
 	ruled, err := l.AsOfficer("ward", "tam").Do(t.Context(), l.id, ruleOnTuesday("held_by", "an"))
@@ -77,7 +77,7 @@ func TestRulingWithoutEndTimeIsRefusedWithExplanation(t *testing.T) {
 	}
 }
 
-func TestEachUnreadableTimeOfARulingIsNamed(t *testing.T) {
+func TestRefusedDelayRulingNamesEachFieldWithUnparsableTime(t *testing.T) {
 	l := newLed(t)
 
 	_, err := l.AsOfficer("ward", "tam").Do(t.Context(), l.id, ruleOnTuesday("from", "2026-03-03", "to", "2026-03-04"))
@@ -87,7 +87,7 @@ func TestEachUnreadableTimeOfARulingIsNamed(t *testing.T) {
 	}
 }
 
-func TestTheHeadOfAnotherTopUnitMayNotRule(t *testing.T) {
+func TestUnitHeadCannotExcuseOrReassignDelayOutsideOwnHierarchy(t *testing.T) {
 	l := newLed(t)
 	l.Load(strings.Replace(ledWard, "parent: committee, head: hoa", "head: hoa", 1))
 
@@ -116,7 +116,7 @@ func (s *overtakenStore) Commit(ctx context.Context, changes []store.Change) ([]
 }
 
 // Tam may excuse the desk's time when the ruling is checked, but no longer when it is committed.
-func TestARulingIsCheckedAgainAfterARace(t *testing.T) {
+func TestDelayRulingIsRefusedIfConcurrentChangeRemovesCallersAuthority(t *testing.T) {
 	for name, overtake := range map[string]func(*led){
 		"with a charge to a unit that is not under Tam": func(l *led) {
 			Must(t, ErrOf(l.AsOfficer("ward", "son").Do(t.Context(), l.id, ruleOnTuesday("charge", "office"))))
@@ -168,14 +168,14 @@ func openPermitFrom(t *testing.T, files func(name string) ([]byte, error)) (*Cit
 	return c, id
 }
 
-func TestOnlyReaderCanMakeRulingInConfidentialCase(t *testing.T) {
+func TestDelayRulingOnConfidentialCaseGivesNotFoundWithoutReadAccess(t *testing.T) {
 	c, id := openPermitFrom(t, confidentialFile)
 	if _, err := c.AsOfficer("ward", "son").Do(t.Context(), id, ruleOnTuesday()); !errors.Is(err, errs.ErrNotFound) {
 		t.Errorf("the chair, who is no reader: %v", err)
 	}
 }
 
-func TestTransitionNamedRuleOverridesBuiltin(t *testing.T) {
+func TestTransitionNamedRuleOverridesBuiltinCommandOfSameName(t *testing.T) {
 	c, id := openPermitFrom(t, func(name string) ([]byte, error) {
 		text, err := ProcedureFile(name)
 		return bytes.Replace(text, []byte("      pass:"), []byte("      rule: {title: Phân xử | Rule}\n      pass:"), 1), err

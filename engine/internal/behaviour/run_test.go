@@ -103,7 +103,7 @@ func TestFailureInOneCaseDoesNotBlockOthers(t *testing.T) {
 	})
 }
 
-func TestALastingFailureDoesNotFloodTheLog(t *testing.T) {
+func TestPersistentBackgroundFailureIsLoggedOnlyEvery15Minutes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		c := NewCity(t, memory.New(memory.Config{}), nil)
@@ -192,7 +192,7 @@ func TestRunResumesAfterStoreOutage(t *testing.T) {
 	})
 }
 
-func TestInvalidConfigAndOpeningsAreRefused(t *testing.T) {
+func TestOpenRejectsInvalidConfigAndOpenCaseRejectsInvalidArguments(t *testing.T) {
 	if _, err := engine.Open(t.Context(), engine.Config{}); !errors.Is(err, errs.ErrInvalid) {
 		t.Errorf("no store: %v", err)
 	}

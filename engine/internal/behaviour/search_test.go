@@ -126,7 +126,7 @@ func TestCasesAreFoundByTheCurrentValueOfASearchableField(t *testing.T) {
 	}
 }
 
-func TestAMigrationMakesAFieldSearchableButAConfidentialCaseStaysHidden(t *testing.T) {
+func TestFieldMadeSearchableByMigrationFindsConfidentialCaseOnlyForItsReaders(t *testing.T) {
 	ctx, c := t.Context(), CityRunning(t, ConfidentialPermit)
 	id, q := c.Open("").Case, view.Query{Values: map[string]string{"size": PermitOpening("").Input["size"].(string)}}
 	text := strings.NewReplacer("version: 1", "version: 2", "size: {", "size: {search: true, ").Replace(ConfidentialPermit)

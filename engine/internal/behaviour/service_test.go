@@ -326,7 +326,7 @@ func TestApplicantCanReadDecisionButNothingInternal(t *testing.T) {
 	}
 }
 
-func TestServiceCannotActOrSignBeyondItsGrant(t *testing.T) {
+func TestServiceIsDeniedActingForUsersOrSigningBeyondItsPermissions(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, false)
 	trusted, narrow := portal, portal
 	trusted.ForHeads, narrow.ForOfficers, narrow.ForApplicants = true, false, false

@@ -76,7 +76,7 @@ func TestASimilarCaseSharesANameAnApplicantOrAScan(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAnAddressOrATelephoneMakesNoCaseSimilar(t *testing.T) {
+func TestSharedAddressOrPhoneDoesNotMakeCasesSimilar(t *testing.T) {
 	const contact = "data:\n  address: {type: string, personal: true, title: Address}\n" +
 		"  phone: {type: string, personal: true, title: Phone}\n"
 	text := Replaced(permitWithNumber, "data:\n", contact)
@@ -91,7 +91,7 @@ func TestAnAddressOrATelephoneMakesNoCaseSimilar(t *testing.T) {
 	wantSimilar(t, c.Client, ofHousehold("Lý Thị Mơ"))
 }
 
-func TestOnlyOpenCasesAndRecentEndingsWithoutAResultAreSimilar(t *testing.T) {
+func TestSimilarCaseSearchFindsOnlyOpenCasesAndThoseRecentlyEndedWithoutResult(t *testing.T) {
 	c := CityRunning(t, permitWithNumber)
 	tu := filer{name: "Hà Văn Tư"}
 	c.MustDo(tu.file(c, Monday).ID, "sign", "an", march(2, 10))
@@ -118,7 +118,7 @@ func TestOnlyOpenCasesAndRecentEndingsWithoutAResultAreSimilar(t *testing.T) {
 	wantSimilar(t, c.Client, tu.opening())
 }
 
-func TestAnOpeningRecordsTheSimilarCasesThatItDoesNotFollow(t *testing.T) {
+func TestNewCaseRecordsSimilarCasesExceptItsLinkedPredecessor(t *testing.T) {
 	c := CityRunning(t, permitWithNumber)
 	tu := filer{name: "Hà Văn Tư"}
 	other := tu.file(c, Monday)
@@ -163,7 +163,7 @@ func TestASimilarCaseIsFoundAndAuditedAcrossAMerger(t *testing.T) {
 }
 
 // A resident withdraws a request about potholes, and later asks about school meals under the same id.
-func TestAnUnrelatedRequestOfTheSameApplicantInheritsNothing(t *testing.T) {
+func TestUnrelatedCaseOfSameApplicantDoesNotInheritAgeOrDueDateOfWithdrawnCase(t *testing.T) {
 	text := Replaced(permitWithNumber, "name: {type: string, personal: true,", "name: {type: string,")
 	c := CityRunning(t, text)
 	potholes := filer{id: "user-17", name: "Potholes"}.file(c, Monday)
@@ -184,7 +184,7 @@ func TestAnUnrelatedRequestOfTheSameApplicantInheritsNothing(t *testing.T) {
 // onlinePermit is permitWithNumber, which applicants may also file by themselves.
 var onlinePermit = Replaced(permitWithNumber, "by: [desk], needs", "by: [desk, applicant], needs")
 
-func TestTheDeskIsShownAVoidedOnlineCaseAndItsReplacementKeepsTheLogin(t *testing.T) {
+func TestClerkFindsVoidedOnlineCaseAndApplicantKeepsAccessToItsReplacementCase(t *testing.T) {
 	c := CityRunning(t, onlinePermit)
 	Must(t, c.Advance(t.Context(), Monday))
 	chin := filer{name: "Hà Thị Chín", number: "001190000031"}
@@ -237,7 +237,7 @@ func TestBirthFiledByBothParentsIsShownAndVoidedAsDuplicate(t *testing.T) {
 }
 
 // Both cases are due on Friday 6 March.
-func TestALateCaseIsNotVoidedAsTheDuplicateOfAnotherApplicant(t *testing.T) {
+func TestOverdueCaseCannotBeVoidedAsDuplicateOfAnotherApplicantsCase(t *testing.T) {
 	c, register := birthCity(t)
 	father := register("Hồ Văn Lực", Monday)
 	mother := register("Lê Thị Mận", Monday.Add(10*time.Minute))
@@ -246,7 +246,7 @@ func TestALateCaseIsNotVoidedAsTheDuplicateOfAnotherApplicant(t *testing.T) {
 }
 
 // Both cases are due on Friday 6 March.
-func TestADuplicateOfAnotherApplicantIsNotConfirmedOnceItIsLate(t *testing.T) {
+func TestVoidingAsDuplicateOfAnotherApplicantsCaseCannotBeConfirmedOnceOverdue(t *testing.T) {
 	c := licenceCity(t)
 	first, other := licenceOf(c, "Mai Thị Hòa", march(2, 9)), licenceOf(c, "Lê Văn Tám", march(2, 10))
 	void := because(engine.Void, "binh", march(6, 16), engine.KeyDuplicateOf, first)
@@ -260,7 +260,7 @@ func TestADuplicateOfAnotherApplicantIsNotConfirmedOnceItIsLate(t *testing.T) {
 }
 
 // The first case is opened on Monday 2 March, and is due on Friday the 6th.
-func TestTheAuditListsAnUnlinkedPairOnlyIfItGainedTime(t *testing.T) {
+func TestAuditListsCaseRefiledWithoutLinkOnlyIfItPassesFirstCasesDueDate(t *testing.T) {
 	for name, test := range map[string]struct {
 		ending    string
 		endsLast  bool // the first case ends after the second was opened
@@ -413,7 +413,7 @@ func TestAServiceIsShownOnlyTheSimilarCasesOfItsOwnProcedures(t *testing.T) {
 	}
 }
 
-func TestNoResponseOrEventShowsTheSimilarCasesThatAnOpeningRecords(t *testing.T) {
+func TestRecordedSimilarCasesAreNotExposedInResponsesOrEvents(t *testing.T) {
 	c := CityRunning(t, onlinePermit)
 	Must(t, c.Advance(t.Context(), Monday))
 	events := map[string][]view.Event{}
@@ -455,7 +455,7 @@ func TestNoResponseOrEventShowsTheSimilarCasesThatAnOpeningRecords(t *testing.T)
 	checkSilentOn(t, namesake, "the verified proof", verified)
 }
 
-func TestAConfidentialCaseIsShownOnlyToItsReadersAndNeverRecorded(t *testing.T) {
+func TestConfidentialCaseIsListedAsSimilarOnlyToItsReadersAndNeverInJournal(t *testing.T) {
 	c := CityRunning(t, Replaced(permitWithNumber, "by: [desk], needs", "by: [desk, boss], needs")+"confidential: true")
 	Must(t, c.Advance(t.Context(), Monday))
 	opening := filer{name: "Hà Văn Tư"}.opening()

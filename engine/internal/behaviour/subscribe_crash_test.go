@@ -191,7 +191,7 @@ func checkReceipts(lines string, lengths map[string]int64) error {
 	return nil
 }
 
-func TestCheckReceiptsCatchesPlantedFaults(t *testing.T) {
+func TestDeliveryCheckerDetectsMissingReorderedOrInconsistentDeliveries(t *testing.T) {
 	for lines, isSound := range map[string]bool{
 		"a 1 x\na 2 y\na 1 x\na 2 y\n": true, "a 1 x\n": false, "a 2 y\na 1 x\n": false, "a 1 x\na 2 y\na 2 z\n": false, "a 1 x\na 2 x\n": false,
 	} {

@@ -24,7 +24,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestASubscriptionStartsNowAndMissesNothing(t *testing.T) {
+func TestSubscriptionSkipsEarlierEventsAndCatchesUpAfterDowntime(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	id := c.Open("").Case
 	b := c.Subscribe("mail", nil)
@@ -63,7 +63,7 @@ func TestASubscriptionStartsNowAndMissesNothing(t *testing.T) {
 	}
 }
 
-func TestAnEventNamesTheLoopThatItCloses(t *testing.T) {
+func TestPingPongFindingIsAttachedOnlyToEventThatCompletesLoop(t *testing.T) {
 	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, strings.Replace(ProcedureTexts["permit"], "at_most: 2", "at_most: 3", 1))
 	b := c.Subscribe("watch", nil)
 	id := c.Open("").Case
@@ -226,7 +226,7 @@ func TestEventIsIdenticalOnEveryDelivery(t *testing.T) {
 	}
 }
 
-func TestASubscriptionFollowsAMergedWard(t *testing.T) {
+func TestSubscriptionKeepsDeliveringEventsAfterDistrictMerger(t *testing.T) {
 	c := VirtualCity(t)
 	b := c.Subscribe("mail", nil)
 	old := c.Open("").Case
@@ -427,7 +427,7 @@ func (s *lateItems) PutItems(ctx context.Context, district string, items []store
 
 // The first engine unparks a case. Its write arrives only after the second engine has skipped a new entry of that case,
 // because the case was still parked.
-func TestNoEventIsLostToALateWrite(t *testing.T) {
+func TestNoEventIsLostWhenOneEnginesDeliveryStateWriteArrivesLate(t *testing.T) {
 	ctx, s := t.Context(), &lateItems{Store: VirtualCity(t).Store}
 	isDown := true
 	b := &Inbox{Accept: func(context.Context, view.Event) error {
@@ -529,7 +529,7 @@ func TestIdleWardsCostASubscriptionNothing(t *testing.T) {
 	})
 }
 
-func TestObserveSeesCommandsAndDeliveries(t *testing.T) {
+func TestObserveCallbackReceivesEveryCommandAndDeliveryAttempt(t *testing.T) {
 	var seen []string
 	c := OpenCity(t, engine.Config{Store: VirtualCity(t).Store, Observe: func(o engine.Observation) {
 		seen = append(seen, fmt.Sprintf("%s %s %s %d %d %t", o.Kind, o.Name, o.District, o.Seq, o.Attempt, o.Err != nil))

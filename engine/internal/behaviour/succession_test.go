@@ -69,7 +69,7 @@ func voidForReplacement(c *City, ward, id string) {
 	Must(c.T, ErrOf(c.AsOfficer(ward, "son").Do(c.T.Context(), id, engine.Command{Event: engine.Confirm})))
 }
 
-func TestEveryCaseAndEventNamesItsApplication(t *testing.T) {
+func TestCasesAndEventsReferToOriginalApplicationAfterTransferOrReplacement(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		heard := map[string]view.ApplicationRef{}
 		Must(t, k.On(t.Context(), "records", func(_ context.Context, e view.Event) error {
@@ -101,7 +101,7 @@ func TestEveryCaseAndEventNamesItsApplication(t *testing.T) {
 	})
 }
 
-func TestOnlyAnUnchangedApplicantKeepsTheApplicationInAReplacement(t *testing.T) {
+func TestReplacementCaseInheritsApplicationReferenceOnlyIfApplicantIsUnchanged(t *testing.T) {
 	for name, test := range map[string]struct {
 		who        filer
 		key        string
@@ -141,7 +141,7 @@ func TestOnlyAnUnchangedApplicantKeepsTheApplicationInAReplacement(t *testing.T)
 	}
 }
 
-func TestOnlyTheFirstReplacementContinuesTheApplication(t *testing.T) {
+func TestOnlyFirstReplacementOfVoidedCaseInheritsApplicationReference(t *testing.T) {
 	k := newBooths(t, boothProcedure)
 	opening := filer{name: vendor.name}.booth()
 	opening.Follows = k.open("east", vendor.booth(), "").Case
@@ -158,7 +158,7 @@ func TestOnlyTheFirstReplacementContinuesTheApplication(t *testing.T) {
 	}
 }
 
-func TestAFeeAfterTheOpeningForbidsATransfer(t *testing.T) {
+func TestTransferIsRefusedIfFeeWasRecordedAfterCaseWasOpened(t *testing.T) {
 	withFees := strings.NewReplacer(
 		"data:\n", "data:\n  fee_due: {type: money, title: Due}\n  fee_paid: {type: money, title: Paid}\n",
 		`"plan?"`, `"plan?", "fee_due?", "fee_paid?"`,
@@ -202,7 +202,7 @@ func TestAFeeAfterTheOpeningForbidsATransfer(t *testing.T) {
 	}
 }
 
-func TestTheReasonOfATransferIsForTheReceivingOffice(t *testing.T) {
+func TestTransferReasonIsShownToReceivingOfficeButNotToApplicant(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		second := k.transfer("east", k.open("east", nil), "west")
 		clerk := k.AsOfficer("west", "mai")
@@ -244,7 +244,7 @@ func TestErasureIsRefusedWhileTransferIsPending(t *testing.T) {
 	})
 }
 
-func TestTheAuditChecksAnOriginAgainstTheOtherDistrict(t *testing.T) {
+func TestAuditDetectsTransferredCaseWhoseOriginDiffersFromSendersRecord(t *testing.T) {
 	for name, forge := range map[string]func(*journal.Origin){
 		"another service": func(origin *journal.Origin) { origin.Service = "portal" },
 		"late on arrival": func(origin *journal.Origin) { origin.WasLate = true },
@@ -266,7 +266,7 @@ func TestTheAuditChecksAnOriginAgainstTheOtherDistrict(t *testing.T) {
 	}
 }
 
-func TestRefilingChainLinksFromIssueOfRefusalNotCollection(t *testing.T) {
+func TestRefusedCaseCanBeRefiledBeforeApplicantCollectsRefusal(t *testing.T) {
 	withHandOver := strings.NewReplacer(
 		"issues: refusal, to: refused", "issues: refusal, to: collect",
 		"  done:", `  collect:

@@ -59,7 +59,7 @@ func openAndRequest(c *City) engine.Result {
 	return opened
 }
 
-func TestAnApplicantSendsAttachmentsWithTheCodeOnTheSlip(t *testing.T) {
+func TestApplicantCanUploadRequestedDocumentsWithAccessCodeFromPrintedSlip(t *testing.T) {
 	ctx := t.Context()
 	config := engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}}
 	c := CityWith(t, config, WithSupplement.Replace(ProcedureTexts["permit"]))

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestTimelineChargesARequestToTheAskedOffice(t *testing.T) {
+func TestTimelineAttributesWaitForOpinionToAskedOffice(t *testing.T) {
 	a := newAsking(t, askingWard)
 	a.ask("chi") // a minute after the case was opened
 	a.advance(a.CaseOf("ward", a.parent).Opened.Add(24*time.Hour + time.Minute))

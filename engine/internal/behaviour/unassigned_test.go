@@ -42,7 +42,7 @@ procedures: {records: {}}
 `
 
 // With the default Config.Builtins nobody can claim or assign a case, so every case of a unit of two is unassigned.
-func TestTimelyWorkOnAnUnassignedCaseIsNoFinding(t *testing.T) {
+func TestUnassignedCaseFinishedOnTimeProducesNoFinding(t *testing.T) {
 	ctx := t.Context()
 	england, err := os.ReadFile("../../examples/first/england.yaml")
 	Must(t, err)

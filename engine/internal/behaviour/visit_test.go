@@ -174,7 +174,7 @@ func TestNextProcessCompletesFailedSummaryRenewal(t *testing.T) {
 }
 
 // A node that has not seen the correction yet writes its summary after this node's renewal.
-func TestALateSummaryOfAnOldEditionIsRenewed(t *testing.T) {
+func TestOutdatedSummaryWrittenByLaggingNodeIsRebuilt(t *testing.T) {
 	c, old := endedCaseAndCorrection(t, memory.New(memory.Config{Virtual: true}))
 	Must(t, c.RunOnce(t.Context()))
 	Must(t, c.Store.Summarise(t.Context(), "ward", store.SummaryCursor, 0, 0, []store.Summary{old}))
@@ -202,7 +202,7 @@ func withOpinionsFromMarch4(s store.Store) engine.Config {
 
 // A deferred child can open only when a date arrives or a configuration record is added. Another node may have added
 // that record.
-func TestADeferredChildIsTriedOnlyAfterAMidnightOrANewRecord(t *testing.T) {
+func TestOpeningOfDeferredChildCaseIsRetriedOnlyAfterMidnightOrConfigChange(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	config := withOpinionsFromMarch4(s)
 	c := OpenCity(t, config)

@@ -56,7 +56,7 @@ func countLateRuns(runs []decider.WhatIfRun) (were, wouldBe map[string]int) {
 
 // The timers that WhatIf reports as late must be those that are late in a city which really runs the other version,
 // given the same commands.
-func TestAWhatIfAgreesWithRunningTheOtherVersion(t *testing.T) {
+func TestWhatIfPredictsSameLateCasesAsRunningOtherProcedureVersion(t *testing.T) {
 	first := ProcedureTexts["permit"]
 	second := Replaced(first,
 		"within: 5 working days,", "within: [{when: data.size > 4, within: 2 working days}, 8 working days],")

@@ -122,7 +122,7 @@ func TestFailingWorkerRunsOutOfTimeWithoutBlamingOfficers(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAdvanceStopsAtEachRetry(t *testing.T) {
+func TestAdvancingVirtualClockExecutesEachWorkerRetryAtItsScheduledTime(t *testing.T) {
 	c, ctx := taskCity(t), t.Context()
 	var calls []time.Duration
 	Must(t, c.Work(ctx, "registry", func(ctx context.Context, _ view.CaseDetail) (engine.Command, error) {
@@ -142,7 +142,7 @@ func TestAdvanceStopsAtEachRetry(t *testing.T) {
 }
 
 // A timer leads to the program's step, whose own limit also lies within the jump.
-func TestAdvanceStopsAtEachTimer(t *testing.T) {
+func TestAdvancingVirtualClockFiresTimerAndCallsWorkerAtDueTime(t *testing.T) {
 	permit := strings.Replace(withTask.Replace(ProcedureTexts["permit"]),
 		"      verify: {title: Tra cứu | Look up,", "      verify: {title: Tra cứu | Look up, after: expiry,", 1)
 	c, ctx := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, permit), t.Context()
@@ -157,7 +157,7 @@ func TestAdvanceStopsAtEachTimer(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAdvanceOverAYearOfFailuresIsBounded(t *testing.T) {
+func TestAdvancingVirtualClockOneYearRetriesFailingDeliveryBoundedNumberOfTimes(t *testing.T) {
 	c, calls, end := VirtualCity(t), 0, Monday.AddDate(1, 0, 0)
 	c.Subscribe("mail", func(context.Context, view.Event) error {
 		calls++

@@ -16,7 +16,7 @@ func keysIn(c *cache.Recent[rune, int]) (keys string) {
 	return keys
 }
 
-func TestRecentKeepsTwoGenerations(t *testing.T) {
+func TestRecentCacheEvictsEntriesOlderThanTwoGenerations(t *testing.T) {
 	for name, x := range map[string]struct {
 		put    string
 		weight int
@@ -40,7 +40,7 @@ func TestRecentKeepsTwoGenerations(t *testing.T) {
 	}
 }
 
-func TestRecentNeverReturnsAReplacedValue(t *testing.T) {
+func TestRecentCacheNeverReturnsOverwrittenOrDeletedValue(t *testing.T) {
 	c := cache.NewRecent[rune, int](2)
 	for value, key := range "aabaca" { // 'a' is replaced once while it is recent, and once while it is old
 		c.Put(key, value, 1)

@@ -56,7 +56,7 @@ func TestGroupsEncodeToExpectedBytesAndReadBack(t *testing.T) {
 	}
 }
 
-func TestCommitMatchesKnownVector(t *testing.T) {
+func TestCommitmentHashMatchesKnownTestVector(t *testing.T) {
 	sum := canonical.Commit([32]byte{1}, "reason", []byte("x"))
 	if got, want := hex.EncodeToString(sum[:]), "8457bd6da796054f5c7d122a9c34a7b6498d2c7f27fbcb784c51e0db45c88a64"; got != want {
 		t.Errorf("commitment %s, want %s", got, want)
@@ -172,7 +172,7 @@ func TestNonCanonicalBytesAreRefused(t *testing.T) {
 	}
 }
 
-func TestTagsOutOfOrderPanic(t *testing.T) {
+func TestWriterPanicsIfFieldTagsAreOutOfOrder(t *testing.T) {
 	defer func() {
 		if recover() == nil {
 			t.Error("no panic")

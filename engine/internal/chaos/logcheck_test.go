@@ -10,7 +10,7 @@ import (
 
 // Each broken guarantee must be reported with its own message. The checks must also detect bugs that no store in this
 // repository has any more.
-func TestTheLogCheckNoticesABrokenGuarantee(t *testing.T) {
+func TestLogCheckerReportsEachViolatedConsistencyGuarantee(t *testing.T) {
 	const command, other = "01900000-0000-7000-8000-000000000001", "01900000-0000-7000-8000-000000000002"
 	noon := time.Date(2026, 3, 2, 5, 0, 0, 0, time.UTC)
 	heard := func(l *ledger, what string, at time.Time, seq int64) {

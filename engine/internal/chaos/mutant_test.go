@@ -25,7 +25,7 @@ const (
 //
 // There is no mutant without the fence check. Commands fire most of what falls due, so
 // a storm meets a write under a lost lease only by luck. The store suite shows that the
-// check is there, and TestTheLogCheckNoticesABrokenGuarantee that a storm would complain.
+// check is there, and TestLogCheckerReportsEachViolatedConsistencyGuarantee that a storm would complain.
 var mutants = []struct {
 	name, guard, instead string
 	plain                string        // an index to make non-unique, and its columns
@@ -90,7 +90,7 @@ func mutate(address, guard, instead string) error {
 }
 
 // A short storm must detect each store in mutants, and report the expected broken guarantee.
-func TestNodesNoticeAMissingGuard(t *testing.T) {
+func TestNodesNoticeSafetyCheckRemovedFromDatabaseSchema(t *testing.T) {
 	c := pgtest.OwnCluster(t)
 	for i, m := range mutants {
 		t.Run(m.name, func(t *testing.T) {

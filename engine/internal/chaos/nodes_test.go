@@ -101,7 +101,7 @@ func TestNodesKeepTheirGuarantees(t *testing.T) {
 
 // The other nodes take over within seconds from a node that is paused, killed or cut
 // off.
-func TestNodesTakeOver(t *testing.T) {
+func TestNodesTakeOverWithinSecondsFromPausedOrDeadNode(t *testing.T) {
 	seed := seedOr(t, rand.Uint64N(1_000_000))
 	t.Logf("%s=%d repeats it", nodesSeed, seed)
 	s := short(t, pgtest.OwnCluster(t), seed)

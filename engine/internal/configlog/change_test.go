@@ -8,7 +8,7 @@ import (
 )
 
 // The Before of each change is the body that was in force until then.
-func TestChangesHoldThePreviousBody(t *testing.T) {
+func TestEachConfigChangeIncludesPreviousValue(t *testing.T) {
 	records := twoLoads(t)
 	replaced := 0
 	for i, ch := range configlog.Changes(records) {

@@ -59,7 +59,7 @@ func load(t interface{ Fatal(...any) }, s *configlog.State, f *organisation.File
 	return next, records
 }
 
-func TestLoadingTwiceWritesNothing(t *testing.T) {
+func TestLoadingSameDistrictFileAgainWritesNoRecords(t *testing.T) {
 	cal := plain(t, "1")
 	s, first := load(t, &configlog.State{District: "d"}, file(3, 1), cal, start)
 	if len(first) != 1+3+1 {
@@ -73,7 +73,7 @@ func TestLoadingTwiceWritesNothing(t *testing.T) {
 
 // For any sequence of files, folding all records, in steps or at once, gives the last
 // file, and each instant has the file that was in force then.
-func TestFoldGivesTheLastFile(t *testing.T) {
+func TestReplayingConfigLogReproducesLastLoadedFile(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := &configlog.State{District: "d"}
 		var all []configlog.Record
@@ -102,7 +102,7 @@ func TestFoldGivesTheLastFile(t *testing.T) {
 	})
 }
 
-func TestCalendarTakesEffectJustAfterItsRecord(t *testing.T) {
+func TestCalendarTakesEffectJustAfterTimeItWasLoaded(t *testing.T) {
 	one, two := plain(t, "1"), plain(t, "2", calendar.DateOf(2026, 5, 4))
 	s, _ := load(t, &configlog.State{District: "d"}, file(1, 1), one, start)
 	s, _ = load(t, s, file(1, 1), two, start.Add(time.Hour))

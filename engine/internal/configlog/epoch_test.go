@@ -21,7 +21,7 @@ func begin(t *testing.T, s *configlog.State, id string, cause configlog.Cause, a
 	return s
 }
 
-func TestRestoreEpochMarksCaseNumbersOfItsDay(t *testing.T) {
+func TestCaseNumbersGetUniqueMarkerForRestOfDayAfterRestore(t *testing.T) {
 	backup, _ := load(t, &configlog.State{District: "d"}, file(1, 1), plain(t, "1"), start)
 	noon := start.Add(4 * time.Hour)
 	once, twice := begin(t, backup, "one", configlog.Restored, noon), begin(t, backup, "two", configlog.Restored, noon)
@@ -39,7 +39,7 @@ func TestRestoreEpochMarksCaseNumbersOfItsDay(t *testing.T) {
 	}
 }
 
-func TestRelocatedDistrictAcceptsOnlyEpochRecords(t *testing.T) {
+func TestDistrictThatLeftDatabaseRejectsConfigLoadsUntilItRejoins(t *testing.T) {
 	s, _ := load(t, &configlog.State{District: "d"}, file(1, 1), plain(t, "1"), start)
 	s = begin(t, s, "one", configlog.Left, start)
 	if _, err := s.RecordsForFile(file(2, 1), plain(t, "1"), nil, "an", start); !errors.Is(err, configlog.ErrLeft) {

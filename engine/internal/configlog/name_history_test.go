@@ -69,7 +69,7 @@ func TestNameAtReturnsOfficersNameAtGivenTime(t *testing.T) {
 	}
 }
 
-func TestCommitmentCoversEarlierNames(t *testing.T) {
+func TestCommitmentHashChangesWithOfficersEarlierNames(t *testing.T) {
 	a := Name{Person: organisation.Person{Name: "A"}}
 	b := Name{Person: organisation.Person{Name: "B"}}
 	seen := map[string]bool{}

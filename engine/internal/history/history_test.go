@@ -98,7 +98,7 @@ func (d *district) wander(t *rapid.T) (entries []journal.Entry, now time.Time) {
 	return entries, now
 }
 
-func TestAForgedBranchCausesNoPanic(t *testing.T) {
+func TestJournalEntryWithOutOfRangeBranchIndexCausesNoPanic(t *testing.T) {
 	d := newDistrict(t)
 	h := history.New(d, d.machine)
 	for _, event := range []string{"open", "send"} {
@@ -124,7 +124,7 @@ func TestAForgedBranchCausesNoPanic(t *testing.T) {
 
 // A history has the state of the case before each entry, and its assignees. It depends neither on later entries nor on
 // whether due timers were written.
-func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
+func TestHistoryMatchesCaseStateReplayedFromJournalAtEachEntry(t *testing.T) {
 	d := newDistrict(t)
 	stood := cmp.Options{
 		cmpopts.EquateEmpty(), cmpopts.IgnoreTypes(casefile.FoldState{}), cmpopts.IgnoreUnexported(sla.PastLimit{}),

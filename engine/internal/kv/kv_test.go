@@ -74,7 +74,7 @@ func TestDeclareRequiresCopyRuleErasureRuleAndUniqueKind(t *testing.T) {
 	}
 }
 
-func TestWriteRefusesAnItemWithoutATable(t *testing.T) {
+func TestWriteRefusesItemOfUndeclaredKind(t *testing.T) {
 	s := memory.New(memory.Config{})
 	err := Write(t.Context(), s, "a", Name.JSON("an", "An"), store.Item{Kind: "undeclared", Value: []byte("1")})
 	if left := keys(t, s); !errors.Is(err, store.ErrInvalid) || len(left) > 0 {

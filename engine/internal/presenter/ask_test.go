@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-func TestLimitTextForApplicantsMentionsEachCutOffOnce(t *testing.T) {
+func TestTimeLimitTextForApplicantsMentionsSharedCutOffHourOnlyOnce(t *testing.T) {
 	const afterThree = "; a case received after 15:00 counts as received on the next day"
 	days := func(text string, cutOffHour int) procedure.GuardedLimit {
 		limit, err := calendar.ParseLimit(text + " working days")

@@ -14,7 +14,7 @@ import (
 )
 
 // A case keeps the forms that were in force when it was received.
-func TestSlipUsesFormInForceOnDayOfReceipt(t *testing.T) {
+func TestSlipUsesOfficialFormInForceOnDayCaseWasReceived(t *testing.T) {
 	for _, c := range []struct {
 		received calendar.Date
 		number   string
@@ -48,7 +48,7 @@ func TestAReceiptListsOnlyDocumentsThatWereHandedIn(t *testing.T) {
 	}
 }
 
-func TestAProposedNumberDoesNotReviveAWithdrawnOne(t *testing.T) {
+func TestResultNumberStaysWithdrawnUntilProposedCorrectionIsApplied(t *testing.T) {
 	for kind, want := range map[journal.Kind]bool{journal.CorrectionRequested: true, journal.Corrected: false} {
 		c := &Case{History: &history.History{Entries: []history.Entry{
 			{Entry: &journal.Entry{Kind: journal.Moved}, Reissues: true},

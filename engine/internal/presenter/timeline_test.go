@@ -26,7 +26,7 @@ func TestTimelineSegmentKindDependsOnKindOfWait(t *testing.T) {
 	}
 }
 
-func TestUnopenedRequestIsShownAsNotTakenRatherThanRecalled(t *testing.T) {
+func TestRequestCancelledBeforeOpeningIsShownAsNotAcceptedRatherThanRecalled(t *testing.T) {
 	for endState, want := range map[string]string{"": "Not accepted", "recalled": "Recalled"} {
 		child := casefile.Child{
 			ID: "opinion", Procedure: "permit--fire", AtDesk: journal.OfficeUnbound,

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/record"
 )
 
-func TestHandleIgnoresCaseSpacingAndUnicodeForm(t *testing.T) {
+func TestApplicantHashIgnoresLetterCaseSpacingAndUnicodeForm(t *testing.T) {
 	secret, name := []byte("secret"), "Nguyễn Thị Ánh, 001190012345"
 	want := record.Handle(secret, name)
 	for _, same := range []string{"  NGUYỄN THỊ  ÁNH, 001190012345\n", norm.NFD.String(name), norm.NFD.String("nguyễn thị ÁNH,\u00a0001190012345")} {

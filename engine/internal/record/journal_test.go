@@ -60,7 +60,7 @@ func mustResume(t *testing.T, earlier *record.Journal, stored *store.Loaded) *re
 	return folded
 }
 
-func TestFoldReturnsTheCaseOrThatThereIsNone(t *testing.T) {
+func TestFoldRebuildsCaseFromJournalOrReturnsNotFound(t *testing.T) {
 	stored := storedCase(t, 5, nil)
 	folded, err := record.Fold(stored)
 	if err != nil || len(folded.Entries) != 5 || folded.Case.Visits != 5 || folded.Head != stored.Journal[4].Hash {
@@ -72,7 +72,7 @@ func TestFoldReturnsTheCaseOrThatThereIsNone(t *testing.T) {
 	}
 }
 
-func TestDecodeAgreesWithFold(t *testing.T) {
+func TestDecodeRejectsDamagedJournalWithSameErrorAsFold(t *testing.T) {
 	if entries, err := record.Decode(storedCase(t, 5, nil)); err != nil || len(entries) != 5 || entries[4].Seq != 5 {
 		t.Errorf("a sound journal: %+v, %v", entries, err)
 	}
@@ -155,7 +155,7 @@ func TestCorruptErrorIdentifiesDamagedEntry(t *testing.T) {
 	}
 }
 
-func TestResumeAgreesWithFold(t *testing.T) {
+func TestResumingFromCachedJournalGivesSameCaseAsFullReplay(t *testing.T) {
 	earlier := mustResume(t, nil, storedCase(t, 3, nil))
 	earlier.Entries = slices.Grow(earlier.Entries, 8) // room that two later folds must not share
 	if mustResume(t, earlier, storedCase(t, 3, nil)) != earlier {

@@ -7,7 +7,7 @@ import (
 )
 
 // Undoing one calendar change keeps the hours of a later one, even if those add a working day to the week.
-func TestUndoingCalendarChangeKeepsLaterLongerWeek(t *testing.T) {
+func TestUndoingCalendarChangeKeepsWorkingDayAddedByLaterChange(t *testing.T) {
 	open := func(weekdays string) *calendar.Calendar {
 		days, _ := calendar.ParseWeekdays(weekdays)
 		cal, err := calendar.New(calendar.Data{

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-func TestForgedClassesAreCaught(t *testing.T) {
+func TestAuditDetectsForgedDistrictClassificationInJournalEntry(t *testing.T) {
 	// No limit depends on the class, so only the check of the classes themselves can notice the forgery.
 	placed := strings.NewReplacer("data: {", "data: {place: {type: district, title: Place}, ", "needs: [name]", "needs: [place]").Replace(permit)
 	hills := "language: 1\ndistrict: hills\nprovince: north\nclasses: [remote]\ncalendar: vietnam\nunits: {desk: {title: Desk}}\nroles: {}"

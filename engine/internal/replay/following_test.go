@@ -16,7 +16,7 @@ import (
 )
 
 // A child case records a suspension that cites entry 2 of its parent, but the parent's journal has only the opening.
-func TestANoticeThatTheParentNeverSentIsCaught(t *testing.T) {
+func TestAuditDetectsSuspensionNoticeThatParentCaseNeverSent(t *testing.T) {
 	asking := strings.NewReplacer(
 		"Kiểm tra | Check\n", "Kiểm tra | Check\n    waits_for: child\n    opens: {planning: {at: boss, within: 1 working day}}\n",
 		"Pass, to: sign", "Pass, after: all children, to: sign",

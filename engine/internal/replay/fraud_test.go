@@ -372,7 +372,7 @@ func (s justUpgraded) Districts(ctx context.Context, names ...string) ([]store.D
 }
 
 // An audit cannot check the summaries of an older release, so even the overview of a long log does not show them.
-func TestObsoleteSummariesAreNotShown(t *testing.T) {
+func TestOverviewIgnoresCaseSummariesWrittenByOlderRelease(t *testing.T) {
 	w := newWard(t, justUpgraded{inMemory()})
 	w.play(week()...)
 	for i := range 340 { // each has three entries in the end

@@ -98,7 +98,7 @@ func forgeMigration(t *testing.T, alter func(w *ward, e *journal.Entry)) *ward {
 
 // An audit replays the migration, both in the database and in an audit copy. The verifier of a proof has no procedure
 // rules to replay, but rejects changes that no migration may make.
-func TestAForgedMigrationIsCaught(t *testing.T) {
+func TestAuditDetectsForgedCaseMigrationEntry(t *testing.T) {
 	for name, x := range map[string]struct {
 		alter            func(w *ward, e *journal.Entry)
 		isSound, isProof bool
@@ -146,7 +146,7 @@ func TestAForgedMigrationIsCaught(t *testing.T) {
 }
 
 // The case is at the desk when both steps get more time, and then goes on. A working day has 8 hours.
-func TestAMigrationThatLengthensSeveralStepsIsListed(t *testing.T) {
+func TestAuditListsMigrationThatExtendsTimeLimitsOfSeveralSteps(t *testing.T) {
 	w := newWard(t, inMemory())
 	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "a"))
 
@@ -224,7 +224,7 @@ func (s forger) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 	return s.Store.Commit(ctx, changes)
 }
 
-func TestAForgedOpeningIsCaught(t *testing.T) {
+func TestAuditDetectsCaseOpenedUnderUnknownRulesOrInactiveProcedureVersion(t *testing.T) {
 	for name, x := range map[string]struct {
 		at    time.Time
 		alter func(w *ward, e *journal.Entry)

@@ -12,7 +12,7 @@ import (
 
 // Definitions are compiled in parallel, and an unreadable one fails sooner than one whose hash is wrong. No case uses
 // either of them.
-func TestTheFirstForgedDefinitionIsReportedOnAnyNumberOfCores(t *testing.T) {
+func TestAuditReportsFirstForgedProcedureRegardlessOfWorkerCount(t *testing.T) {
 	db := newSQLite(t)
 	w := newWard(t, db.open(t))
 	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "good"))

@@ -20,7 +20,7 @@ func rebuildIndex(definition string) string {
 		update sqlite_schema set sql = (select sql from was) where name = 'summary_changed'`
 }
 
-func TestForgedStorageIsCaught(t *testing.T) {
+func TestAuditDetectsTamperedDatabaseIndexesAndSchema(t *testing.T) {
 	const integrity, schema = "fails SQLite's integrity check", "the schema of the database differs in "
 	for name, x := range map[string]struct {
 		open         func(*testing.T) *database
@@ -65,7 +65,7 @@ func TestForgedStorageIsCaught(t *testing.T) {
 
 // The case is received on Monday, and its first step is due on Tuesday. Nothing is written after Monday's copy, so that
 // copy matches Friday's checkpoint.
-func TestOldCopyIsCountedAsOfNewestCheckpoint(t *testing.T) {
+func TestAuditOfOldDatabaseCopyComputesFiguresAsOfNewestCheckpoint(t *testing.T) {
 	w := newWard(t, inMemory())
 	w.play(load(monday.Add(-time.Hour), "an", wardFile), open(monday, "shelved"), fireTimers(monday), witness(monday))
 

@@ -155,7 +155,7 @@ func TestAnOlderProofIsNotCalledForged(t *testing.T) {
 	}
 }
 
-func TestAProofDisclosesOnlyWhatWasChosen(t *testing.T) {
+func TestCaseProofDisclosesOnlyRequestedPersonalData(t *testing.T) {
 	w, _ := proved(t)
 	prove := func(name string, o audit.ProofOptions) (auditview.CaseProof, error) {
 		return audit.For(w.engine.Operator()).Prove(t.Context(), id(name), o)
@@ -209,7 +209,7 @@ func TestIndependentPythonCheckerAgreesOnProofs(t *testing.T) {
 }
 
 // Another implementation of RFC 6962 accepts the inclusion proofs, with leaves made as the guide says.
-func TestAProofAgreesWithAnotherLibrary(t *testing.T) {
+func TestIndependentRFC6962LibraryAcceptsInclusionProofs(t *testing.T) {
 	_, doc := proved(t)
 	s, err := checkpoint.Parse(doc.Checkpoint)
 	must(t, err)

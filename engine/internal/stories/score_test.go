@@ -35,7 +35,7 @@ var recorded = map[outcome]int{
 	fraudListed:   16,
 }
 
-func TestStoriesScoreNoWorseThanRecorded(t *testing.T) {
+func TestBuckPassingAndFraudDetectionScoresNoWorseThanBaseline(t *testing.T) {
 	testenv.NeedFull(t)
 
 	total := map[verdict]int{}

@@ -39,7 +39,7 @@ func TestExternalCasesAreRemovedOnlyAfterConfirmation(t *testing.T) {
 	}
 }
 
-func TestABackupNeverDropsExternalCases(t *testing.T) {
+func TestBackupIsRefusedIfItWouldDropLegacyExternalCases(t *testing.T) {
 	f := loadFixture(t, "testdata/0.4.0/sqlite", sqliteBackend)
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store:    f.openCopy(t, backupName),

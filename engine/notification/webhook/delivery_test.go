@@ -162,7 +162,7 @@ func TestARejectedEventIsKeptAndHoldsUpNothing(t *testing.T) {
 	}
 }
 
-func TestAChangedWebhookKeepsItsEventsAndARemovedOneCountsThem(t *testing.T) {
+func TestEditedWebhookKeepsPendingEventsAndRemovalReturnsNumberDropped(t *testing.T) {
 	ctx, r := t.Context(), &receiver{answer: unreachable(time.Hour)}
 	c := postingCity(t, VirtualCity(t).Store, r)
 	hook, id := addWebhook(c), c.Open("").Case
@@ -293,7 +293,7 @@ func (s webhookKeeper) PutItems(ctx context.Context, district string, items []st
 	return s.Store.PutItems(ctx, district, items)
 }
 
-func TestAFailedChangeOrRemovalEndsNoSuspension(t *testing.T) {
+func TestWebhookStaysSuspendedIfEditingOrRemovingItFails(t *testing.T) {
 	ctx, r := t.Context(), new(receiver)
 	c := postingCity(t, VirtualCity(t).Store, r)
 	file := strings.NewReplacer(

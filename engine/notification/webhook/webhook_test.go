@@ -125,7 +125,7 @@ func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
 	})
 }
 
-func TestAPostThatFailsAfterItsWebhookIsRemovedParksNothing(t *testing.T) {
+func TestFailedPostIsNotQueuedForRetryIfWebhookWasRemoved(t *testing.T) {
 	ctx, box := t.Context(), new(postbox)
 	c := OpenCity(t, engine.Config{Store: VirtualCity(t).Store, Plugins: []engine.Plugin{webhook.New(webhook.Config{Sender: box})}})
 	hook := addWebhook(c)
@@ -183,7 +183,7 @@ func TestWebhookReceivesOnlyCasesOfItsProceduresAndDistrict(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAMergerWarnsOfWebhooks(t *testing.T) {
+func TestMergingDistrictThatHasWebhooksGivesWarning(t *testing.T) {
 	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, ProcedureTexts["permit"])
 	warns := func(o admin.LoadOptions) bool {
 		effect, err := admin.For(c.InDistrict("")).LoadDistricts(t.Context(), []source.File{DistrictFile(MergedWard)}, o)

@@ -183,7 +183,7 @@ func TestAmendPerformsThreeWayMerge(t *testing.T) {
 	}
 }
 
-func TestAmendTakesTheDecisionAndTheRowsOfTheDraft(t *testing.T) {
+func TestAmendTakesDecisionNumberAndAnnexRowsFromDraftAndKeepsManualEdits(t *testing.T) {
 	published := edited(t, imported, "15/QĐ-UBND", "15/QĐ-UBND, unverified: [Phí]", "  b2:", "  # Hỏi thú y\n  b2:")
 	draft := edited(t, imported, "15/QĐ", "9/QĐ", "k1", "k9")
 	got := Amend([]byte(published), []byte(imported), []byte(draft), 2)
@@ -196,7 +196,7 @@ func TestAmendTakesTheDecisionAndTheRowsOfTheDraft(t *testing.T) {
 	}
 }
 
-func TestAmendDropsEditedTimesOfClassRemovedFromAnnex(t *testing.T) {
+func TestAmendDropsAndReportsEditedTimeLimitOfRemovedDistrictClass(t *testing.T) {
 	base := edited(t, imported, "steps:", "classes: {remote: Miền núi}\nwithin_in: {remote: 9 ngày làm việc}\nsteps:")
 	published := edited(t, base, "Đếm thùng", "Đếm thùng, within_in: {remote: 6 ngày}")
 	got := Amend([]byte(published), []byte(base), []byte(imported), 1)
@@ -209,7 +209,7 @@ func TestAmendDropsEditedTimesOfClassRemovedFromAnnex(t *testing.T) {
 }
 
 // The event name "withdraw" is reserved, so the event of the step "withdraw" is called withdraw_done.
-func TestAmendReportsLostNotByOfDroppedStepWithReservedName(t *testing.T) {
+func TestAmendReportsSeparationOfDutiesRuleLostWithStepNamedWithdraw(t *testing.T) {
 	dropped := pair{key: &node{text: "withdraw"}, value: &node{}}
 	signing := &node{}
 	signing.putList("not_by", []string{"withdraw_done"}, true)
@@ -238,7 +238,7 @@ func TestAnnexKeyAffectsNoHash(t *testing.T) {
 	}
 }
 
-func TestTheEditorsPreserveTheKeyAnnex(t *testing.T) {
+func TestTableEditorPreservesAnnexSectionOfProcedureFile(t *testing.T) {
 	// A browser sends the text of a file with CR LF.
 	posted := []byte(strings.ReplaceAll(imported+"# Ghi chú\nonline: true\n", "\n", "\r\n"))
 	if got := Read(posted).Annex(); got != importedRows {
@@ -254,7 +254,7 @@ func TestTheEditorsPreserveTheKeyAnnex(t *testing.T) {
 	}
 }
 
-func TestAnEditedTitleIsReportedAsLostAlthoughItsDocumentHasHelp(t *testing.T) {
+func TestAmendReportsOverwrittenDocumentTitleAndKeepsHelpText(t *testing.T) {
 	withMap := func(entry string) []byte {
 		return []byte(edited(t, imported, "steps:", "documents: {map: "+entry+"}\nneeds: [map]\nsteps:"))
 	}

@@ -173,7 +173,7 @@ func FuzzCalendar(f *testing.F) {
 	})
 }
 
-func TestACalendarWithAZoneShouldSayHowDatesAreWritten(t *testing.T) {
+func TestCalendarWithForeignTimeZoneButNoDateFormatGivesWarning(t *testing.T) {
 	versions := map[string]string{}
 	for lines, warnings := range map[string]int{
 		"zone: America/Chicago":             1,

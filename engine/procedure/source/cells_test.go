@@ -33,7 +33,7 @@ func cellValues(text []byte, lang i18n.Lang) map[string]string {
 	return values
 }
 
-func TestUneditedCellsLeaveEveryShippedFileAsItIs(t *testing.T) {
+func TestWritingBackUneditedCellsLeavesShippedProcedureFilesUnchanged(t *testing.T) {
 	for _, name := range procedures.Names() {
 		text := loadShipped(t, name)
 		hasCells := source.ReadCells(text, i18n.VI) != nil

@@ -108,14 +108,14 @@ func TestBrokenDistrictsGiveExpectedDiagnostics(t *testing.T) {
 	}
 }
 
-func TestAMalformedClassIsReportedAtItsOwnItem(t *testing.T) {
+func TestMalformedDistrictClassNameIsReportedAtItsListItem(t *testing.T) {
 	const file = "language: 1\ndistrict: hills\nclasses: [remote, Island]\ncalendar: vietnam\nunits: {}\nroles: {}\n"
 	if got := formatDiagnostics(District("x.yaml", []byte(file)).Diagnostics()); !strings.Contains(got, ":3:19 classes.2: C04") {
 		t.Errorf("faults of the district:\n%s\nwant C04 for classes.2 at 3:19", got)
 	}
 }
 
-func TestAShortenedLimitIsIgnoredWithAWarning(t *testing.T) {
+func TestTimeLimitOverrideInDistrictFileIsIgnoredWithWarning(t *testing.T) {
 	b, err := os.ReadFile("../../../procedures/testdata/base.yaml")
 	if err != nil {
 		t.Fatal(err)

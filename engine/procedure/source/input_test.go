@@ -81,7 +81,7 @@ func mustCompile(t *testing.T, file string) *procedure.Machine {
 	return m
 }
 
-func TestTheKeysOfAFormAreRead(t *testing.T) {
+func TestFormConstraintsOnFieldsAndDocumentsAreParsed(t *testing.T) {
 	m := mustCompile(t, well)
 	plan, depth, plot := m.Document("plan"), m.Field("depth"), m.Field("plot")
 	if types := plan.FileTypes(); len(types) != 2 || types[0] != procedure.PDF || plan.MaxFileSize() != 512_000 {
@@ -130,7 +130,7 @@ func TestHelpAffectsTextsHashAndOtherFormKeysAffectRulesHash(t *testing.T) {
 	}
 }
 
-func TestTheKeysOfAFormSurviveEveryEditor(t *testing.T) {
+func TestFormConstraintsAndHelpSurviveFormattingTableEditingAndAmend(t *testing.T) {
 	want := mustCompile(t, well)
 
 	table := ReadTable([]byte(well), i18n.EN)
@@ -286,7 +286,7 @@ states:
 	}
 }
 
-func TestAShortFileAsksNoApplicantForTheFee(t *testing.T) {
+func TestFeeFieldIsOptionalAtOpeningInShortFormProcedure(t *testing.T) {
 	m := mustCompile(t, edited(t, well, "data:", "data:\n  fee_due: {type: money, title: Fee}"))
 	if !slices.Contains(m.Open.Needs, procedure.Need{Name: "fee_due", Optional: true}) {
 		t.Errorf("the opening needs %v", m.Open.Needs)

@@ -11,7 +11,7 @@ var yamlBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 
 // Every example of the language reference must lint without an error or a warning. An example that is not a whole
 // procedure holds keys of a state, and is inserted into the example of the long form.
-func TestTheProceduresOfTheReferenceLintClean(t *testing.T) {
+func TestExamplesInLanguageReferenceHaveNoLintDiagnostics(t *testing.T) {
 	blocks := yamlBlock.FindAllStringSubmatch(string(readFile(t, referencePath)), -1)
 	if len(blocks) != 5 {
 		t.Fatalf("%d examples in the reference, want 5", len(blocks))

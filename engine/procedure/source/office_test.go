@@ -56,7 +56,7 @@ func outlineOf(m *procedure.Machine) (lines []string) {
 	return lines
 }
 
-func TestAStateAtAnotherOfficeOpensOneRequest(t *testing.T) {
+func TestStateHandledByAnotherOfficeCompilesToOneChildRequest(t *testing.T) {
 	m := soundExtract(t)
 	state := m.State("at_ward")
 	if state.WaitsFor != procedure.WaitsForAgency || state.Agency.EN != "Ward of the plot" || state.Works() {
@@ -82,7 +82,7 @@ func TestAStateAtAnotherOfficeOpensOneRequest(t *testing.T) {
 	}
 }
 
-func TestOfficeThatMakesTransitionItselfNeedsUnit(t *testing.T) {
+func TestExternalOfficeRoleNeedsAssignedUnitOnlyIfItMakesTransitionItself(t *testing.T) {
 	for by, needsUnit := range map[string]bool{"desk": false, "[desk, archive]": true} {
 		m, d, diags := extract(t, "by: desk, to: withdrawn", "by: "+by+", to: withdrawn")
 		if m == nil {
@@ -96,7 +96,7 @@ func TestOfficeThatMakesTransitionItselfNeedsUnit(t *testing.T) {
 	}
 }
 
-func TestRunOfStepsAtOfficeDerivesRequestProcedure(t *testing.T) {
+func TestRunOfStepsAtAnotherOfficeGeneratesChildProcedure(t *testing.T) {
 	m := soundExtract(t)
 	const others = "recall→recalled; refuse[reason]→did_refuse; return_case[reason]→did_return_case"
 	for name, want := range map[string][]string{
@@ -147,7 +147,7 @@ func TestNonDeadlineTimerIsNotUsedAsRequestLimit(t *testing.T) {
 	}
 }
 
-func TestTheNamesOfStepsDoNotClashWithTheTemplate(t *testing.T) {
+func TestStepAtAnotherOfficeMayShareNameWithGeneratedStateOrTransition(t *testing.T) {
 	for _, name := range []string{"agreed", "answer", "note", "recall", "recalled", "refuse", "send_back", "surveyed"} {
 		m := soundExtract(t, "measure:", name+":")
 		if request := m.Request("at_ward"); !request.IsSteps() || request.Open.Branches[0].To != name {
@@ -156,8 +156,8 @@ func TestTheNamesOfStepsDoNotClashWithTheTemplate(t *testing.T) {
 	}
 }
 
-// Cases are pinned to these procedures; see TestTheTemplateOfAnOpinionNeverChanges.
-func TestTheTemplatesOfStepsAndAdviceNeverChange(t *testing.T) {
+// Cases are pinned to these procedures; see TestGeneratedOpinionRequestProceduresMatchGoldenFile.
+func TestGeneratedProceduresForOtherOfficesAndAdviceMatchGoldenFile(t *testing.T) {
 	m, d, _ := extract(t)
 	got := fmt.Sprintf("# rules_hash %s\n# texts_hash %s\n", m.RulesHash, m.TextsHash)
 	for _, name := range []string{"at_ward", "at_archive", procedure.AdvisoryRequest} {
@@ -237,7 +237,7 @@ func TestOfficeChangesAffectExpectedHashes(t *testing.T) {
 	}
 }
 
-func TestARenamedStateRenamesItsRequest(t *testing.T) {
+func TestRenamingStateRenamesItsChildRequestOnlyInCopy(t *testing.T) {
 	m := soundExtract(t)
 	renamed := m.WithStatesRenamed(func(name string) string { return strings.Replace(name, "at_ward", "survey", 1) })
 	if got := renamed.State("survey").Request().Name + " " + m.State("at_ward").Request().Name; got != "survey at_ward" {

@@ -20,7 +20,7 @@ func baseProcedure(t *testing.T) string {
 	return string(readFile(t, "../../../procedures/testdata/base.yaml"))
 }
 
-func TestOldKeysGiveTheSameHashes(t *testing.T) {
+func TestDeprecatedKeyNamesGiveSameHashesAsCurrentOnes(t *testing.T) {
 	current, old := shipped(t), map[string][]byte{}
 	respelt := 0
 	for name, text := range current {
@@ -47,7 +47,7 @@ func TestOldKeysGiveTheSameHashes(t *testing.T) {
 	}
 }
 
-func TestAStateMayBeNamedLikeAnOldKey(t *testing.T) {
+func TestStateMayHaveSameNameAsDeprecatedKey(t *testing.T) {
 	for _, name := range []string{"moves", "clocks"} {
 		text := strings.NewReplacer("\n  check:\n", "\n  "+name+":\n", "to: check", "to: "+name).Replace(baseProcedure(t))
 		for _, text := range []string{text, withOldKeys(text)} {
@@ -59,7 +59,7 @@ func TestAStateMayBeNamedLikeAnOldKey(t *testing.T) {
 	}
 }
 
-func TestBothSpellingsOfAKeyAreADuplicate(t *testing.T) {
+func TestDeprecatedAndCurrentNameOfKeyTogetherAreReportedAsDuplicate(t *testing.T) {
 	for _, test := range []struct{ path, key, oldKey string }{
 		{"timers", "\ntimers:\n", "\nclocks: {}"},
 		{"states.check.transitions", "\n    transitions:\n", "\n    moves: {}"},

@@ -33,7 +33,7 @@ func limitsText(within procedure.BudgetDef) string {
 	return strings.Join(items, "; ")
 }
 
-func TestRowsAtOneOfficeBecomeOneState(t *testing.T) {
+func TestConsecutiveStepsAtSameExternalOfficeBecomeOneState(t *testing.T) {
 	def := expanded(t, "",
 		"owner: officer, within: 1 ngày",
 		`at: land, within: 2 ngày, needs: ["order?"]`,
@@ -66,7 +66,7 @@ func TestRowsAtOneOfficeBecomeOneState(t *testing.T) {
 	}
 }
 
-func TestWaitForAgencyBecomesStateAtItsOffice(t *testing.T) {
+func TestStepWaitingForAgencyBecomesStateHandledByThatAgency(t *testing.T) {
 	for owner, want := range map[string]string{
 		"signer@land":                   "land Land office",
 		"signer@so_y_te, written: Y tế": "so_y_te Y tế",
@@ -81,7 +81,7 @@ func TestWaitForAgencyBecomesStateAtItsOffice(t *testing.T) {
 	}
 }
 
-func TestNoReturnCrossesAWaitOrAnIssuedDocument(t *testing.T) {
+func TestDefaultSendBackNeverGoesPastWaitingPeriodOrIssuedDocument(t *testing.T) {
 	const (
 		officer, head, desk = "owner: officer", "owner: head", "owner: one_stop"
 		signer              = "owner: signer" + decides
@@ -116,7 +116,7 @@ func TestNoReturnCrossesAWaitOrAnIssuedDocument(t *testing.T) {
 	}
 }
 
-func TestAWaitPausesTheTotalForCalendarDays(t *testing.T) {
+func TestWaitingStepCountsCalendarDaysAndPausesTotalTimeLimitByDefault(t *testing.T) {
 	def := expanded(t, "",
 		"owner: officer, within: 1 ngày",
 		"within: 15 ngày, waits_for: date",
@@ -148,14 +148,14 @@ func TestAWaitPausesTheTotalForCalendarDays(t *testing.T) {
 	}
 }
 
-func TestAnApplicantCannotBringTheDocumentThatAWaitIssues(t *testing.T) {
+func TestApplicantCannotCompleteWaitingStepThatIssuesDocument(t *testing.T) {
 	def := expanded(t, "", "owner: officer", "waits_for: applicant, issues: order", "owner: signer"+decides)
 	if by := def.State("s2").Transitions[0].By; !slices.Equal(by, []string{"one_stop"}) {
 		t.Errorf("the wait is ended by %v", by)
 	}
 }
 
-func TestEachClassHasItsOwnStepTimeShares(t *testing.T) {
+func TestStepTimeLimitsAreComputedSeparatelyForEachDistrictClass(t *testing.T) {
 	def := expanded(t, "classes: {island: I, city: C, remote: R}\nwithin_in: {remote: 40 ngày làm việc}\n",
 		"owner: officer, within: 2 ngày, within_in: {remote: 4 ngày}",
 		"owner: head, within: as s1",

@@ -147,7 +147,7 @@ func TestNoDocumentIsIssuedBeforeDecidingStep(t *testing.T) {
 }
 
 // A department prepares a case, and the province's committee decides it.
-func TestAStepAfterTheOfficesSignatureCanDecide(t *testing.T) {
+func TestDecidingStepMayFollowSignatureStepWithoutIssuingDocumentEarly(t *testing.T) {
 	table := []string{"owner: one_stop", "owner: officer@so", "owner: signer@so", "owner: clerk@so", "owner: officer@tinh" + decides, "owner: clerk@tinh"}
 	if early := earlyDocument(sound(t, rows("9 ngày", table...)), "s5", "officer@tinh"); early != "" {
 		t.Error(early)

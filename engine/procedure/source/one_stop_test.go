@@ -21,7 +21,7 @@ func rows(total string, keys ...string) []byte {
 
 // Published tables have their ranks in any order, and any row may decide. Each must give a sound procedure that issues
 // its result once.
-func TestEveryOrderOfRanksExpandsToValidProcedure(t *testing.T) {
+func TestStepsWithOwnersInAnyOrderOfSeniorityExpandToValidProcedure(t *testing.T) {
 	testenv.NeedFull(t)
 
 	kinds := []string{
@@ -51,7 +51,7 @@ func TestEveryOrderOfRanksExpandsToValidProcedure(t *testing.T) {
 	try(nil)
 }
 
-func TestSendingBackFollowsRank(t *testing.T) {
+func TestHeadAndSignerStepsSendCaseBackToExaminingStep(t *testing.T) {
 	table := []string{"owner: economy, within: 3 ngày", "owner: head, within: 1 ngày", "owner: signer, within: 1 ngày" + decides}
 	const ownRole = "roles: {economy: Chuyên viên Phòng Kinh tế}\n"
 	m, _, diags := Procedure("p", append(rows("5 ngày", table...), ownRole...), nil)
@@ -66,7 +66,7 @@ func TestSendingBackFollowsRank(t *testing.T) {
 }
 
 // A leader who only assigns the work does not decide the case.
-func TestTheResultIsIssuedAfterTheExamination(t *testing.T) {
+func TestResultIsIssuedByDecidingStepEvenIfSignerStepComesEarlier(t *testing.T) {
 	m, _, diags := Procedure("p", rows("5 ngày", "owner: signer", "owner: officer", "owner: head"+decides), nil)
 	if len(diags) > 0 {
 		t.Fatalf("faults of the procedure:\n%s\nwant none", formatDiagnostics(diags))
@@ -76,7 +76,7 @@ func TestTheResultIsIssuedAfterTheExamination(t *testing.T) {
 	}
 }
 
-func TestARefusalThatIsSentBackSkipsNoRow(t *testing.T) {
+func TestSendingBackDraftRefusalSkipsNoUnvisitedStep(t *testing.T) {
 	for want, table := range map[string][]string{
 		"s3 if visits.s3 > 0, s1": {"owner: officer", "owner: officer@thue, waits_for: agency", "owner: officer", "owner: signer" + decides},
 		"s1":                      {"owner: one_stop", "owner: signer" + decides},
@@ -115,7 +115,7 @@ func TestInvalidStepRowIsReported(t *testing.T) {
 	}
 }
 
-func TestStepTimeShareMustFitOneTotalLimit(t *testing.T) {
+func TestInvalidOrAmbiguousStepShareOfTotalTimeLimitIsReported(t *testing.T) {
 	_, d, _ := Procedure("p", rows("5 ngày", "owner: officer, within: 1 ngày"+decides), nil)
 	long := string(Format(d))
 	for old, wrong := range map[string]string{
@@ -129,7 +129,7 @@ func TestStepTimeShareMustFitOneTotalLimit(t *testing.T) {
 	}
 }
 
-func TestATotalWithHalfADayIsShownAsPublished(t *testing.T) {
+func TestTimeLimitWithHalfDayIsShownInDaysAndHours(t *testing.T) {
 	m, _, _ := Procedure("p", rows("4,5 ngày làm việc", "owner: officer"+decides), nil)
 	if text := m.Timers[0].Within.Text(); text.VI != "4,5 ngày làm việc (36 giờ)" || text.EN != "4.5 working days (36 hours)" {
 		t.Errorf("text of the total = %q; want \"4,5 ngày làm việc (36 giờ)\" and \"4.5 working days (36 hours)\"", text)

@@ -10,7 +10,7 @@ const stallFile = "../../../procedures/testdata/opinion/market-stall.yaml"
 
 // Open cases refer to the procedure that is derived from this template, and no store keeps a copy of it. A change to
 // the golden file would make those cases unreadable. Never update the file; give the new template a new number.
-func TestTheTemplateOfAnOpinionNeverChanges(t *testing.T) {
+func TestGeneratedOpinionRequestProceduresMatchGoldenFile(t *testing.T) {
 	b := readFile(t, stallFile)
 	m, d, diags := Procedure(stallFile, b, nil)
 	if len(diags) > 0 { // a warning about a derived procedure would be among them

@@ -12,7 +12,7 @@ const shortFolder = "../../../procedures/testdata/short"
 
 // Stores keep short files as they were written, so a change to a .long file here would change
 // procedures that are in force. Never update one after a release; give the new template a new number.
-func TestTheTemplateNeverChanges(t *testing.T) {
+func TestExpansionOfShortFormProceduresMatchesGoldenFiles(t *testing.T) {
 	_, schema := readSchema(t, "procedure.schema.json")
 	paths, _ := filepath.Glob(shortFolder + "/*.yaml")
 	if len(paths) == 0 {

@@ -108,7 +108,7 @@ func TestNearestSuggestsSimilarNameForTypo(t *testing.T) {
 	}
 }
 
-func TestAHintNamesSomethingOfTheKindThatIsMissing(t *testing.T) {
+func TestTypoHintSuggestsOnlyNamesValidInThatPosition(t *testing.T) {
 	base := string(readFile(t, "../../../procedures/testdata/base.yaml"))
 	base = strings.Replace(base, "data:\n", "data:\n  visit_on: {type: date, title: Ngày | Date}\n", 1)
 	for _, c := range []struct{ old, misspelt, want string }{

@@ -32,7 +32,7 @@ func sortRole(who string) string {
 
 // Writing a table back to its file changes only the edited cells. All other rules, texts and comments stay as they
 // were.
-func TestTableKeepsWhatItDoesNotShow(t *testing.T) {
+func TestTableEditorPreservesUneditedRulesTextsAndComments(t *testing.T) {
 	for _, file := range shortFiles(t) {
 		table := source.ReadTable(file, i18n.EN)
 		if got := table.File(sortRole); !bytes.Equal(got, file) {
@@ -119,7 +119,7 @@ func TestTableEditsProduceValidProcedureFile(t *testing.T) {
 	}
 }
 
-func TestTableNamesTheDecidingStep(t *testing.T) {
+func TestTableEditorSavesWhichStepDecidesCase(t *testing.T) {
 	const named = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\nsteps:\n" +
 		"  a: {owner: officer, duty: Xét}\n  b: {owner: signer, duty: Trình, decides: true}\n  c: {owner: officer@tinh, written: UBND tỉnh, duty: Duyệt}\n"
 	twice := strings.Replace(named, "Xét", "Xét, decides: true", 1)
@@ -204,7 +204,7 @@ func FuzzTable(f *testing.F) {
 	})
 }
 
-func TestAmendKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
+func TestAmendKeepsPublishedSettingsThatDraftOmits(t *testing.T) {
 	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Xét}, b: {owner: signer, duty: Ký, decides: true}}\n"
 	for want, published := range map[string][]byte{
 		"every-key 7 [application proposal draft signed] 1.200.000 đồng false": shortFiles(t)[0],
@@ -221,7 +221,7 @@ func TestAmendKeepsWhatAnAnnexDoesNotSay(t *testing.T) {
 	}
 }
 
-func TestADraftWithoutLegalSourcesKeepsThePublishedBasis(t *testing.T) {
+func TestAmendKeepsPublishedLegalBasisIfDraftHasNone(t *testing.T) {
 	const draft = "language: 1\nprocedure: new\nversion: 1\ntitle: Mới\nfollows: one-stop-3\nwithin: 3 ngày\nsteps: {a: {owner: signer, duty: Ký, decides: true}}\n"
 	amended := source.Amend([]byte(draft+"legal: {basis: [Luật]}\n"), nil, []byte(draft), 2).File
 	if table := source.ReadTable(amended, i18n.VI); table == nil || fmt.Sprint(table.Basis) != "[Luật]" {

@@ -47,7 +47,7 @@ func TestStaffIsReadFromASpreadsheet(t *testing.T) {
 	}
 }
 
-func TestTheChairAndHeadsAreProposedByTheirPosts(t *testing.T) {
+func TestChairAndUnitHeadsAreRecognisedFromJobTitles(t *testing.T) {
 	for post, want := range map[string][2]bool{
 		"Phó Bí thư, Chủ tịch UBND":  {true, true},
 		"Q. Chủ tịch phường":         {true, true},
@@ -64,7 +64,7 @@ func TestTheChairAndHeadsAreProposedByTheirPosts(t *testing.T) {
 	}
 }
 
-func TestTheRolesOfAbbreviatedUnitsAreGuessed(t *testing.T) {
+func TestUnitRolesAreInferredFromAbbreviatedUnitNames(t *testing.T) {
 	s := setup{staff: []staffMember{
 		{staffRow: staffRow{Unit: "TT HCC"}},
 		{staffRow: staffRow{Unit: "Phòng KT, HT&ĐT"}},

@@ -57,7 +57,7 @@ func TestAdministratorCanSetUnitEmailAndAssignmentRule(t *testing.T) {
 	act.expectFile("motcua@xa.example", "assignment: least_loaded")
 }
 
-func TestTheSetUpAsksForHoursAndContact(t *testing.T) {
+func TestWardSetupFormSavesOfficeHoursAndContactDetails(t *testing.T) {
 	act, address := newSetup(t)
 	page := act.post("", address, filledIn(act.get("", address), url.Values{
 		"ward": {"Xã A"}, "pasted": {wardStaff}, "procedures": {"certified-copy"}, "email": {"một cửa"},

@@ -27,7 +27,7 @@ units: {desk: {officers: {khoa: [administrator], an: {name: An, roles: [clerk]}}
 	return act
 }
 
-func TestMemberWardAdministratorCanEditOnlyStaffAndUnits(t *testing.T) {
+func TestAdministratorOfWardInProvinceCanEditStaffButNotCalendarOrProcedures(t *testing.T) {
 	act := newDelta(t)
 	for _, address := range []string{
 		"/admin/hours", "/admin/closure", "/admin/year", "/admin/storm", "/editor", "/editor/annex",

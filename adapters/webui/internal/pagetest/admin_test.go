@@ -73,7 +73,7 @@ func (act *fixture) expectFile(words ...string) {
 }
 
 // A ward has no terminal, so its administrator approves a restored database on a page.
-func TestAnAdministratorApprovesARestore(t *testing.T) {
+func TestAdministratorCanApproveRestoredDatabaseOnAdminPage(t *testing.T) {
 	act, number := newAdministered(t)
 	declare := func() {
 		_, err := backup.BeginEpoch(t.Context(), act.Engine, "")
@@ -172,7 +172,7 @@ func TestMergedUnitKeepsOneHead(t *testing.T) {
 	act.change("/admin/merger?unit=van-phong", url.Values{"successor": {"lanh-dao"}}, "Nguyễn Văn An thôi đứng đầu; Phạm Chi vẫn đứng đầu")
 }
 
-func TestAClosureShowsWhichCasesStopBeingLate(t *testing.T) {
+func TestOfficeClosurePreviewListsCasesThatWillNoLongerBeLate(t *testing.T) {
 	act, number := newAdministered(t)
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 3))) // the step was due on Wednesday
 	act.transition(number, "binh", "withdraw")
@@ -291,7 +291,7 @@ func TestAWebhookIsAddedChangedAndRemoved(t *testing.T) {
 }
 
 // The test makes the changes of a ward's typical year, with JavaScript disabled.
-func TestAWardIsAdministeredInTheBrowser(t *testing.T) {
+func TestWardAdminTasksWorkInBrowserWithoutJavaScript(t *testing.T) {
 	b := browsertest.Start(t)
 	act, number := newAdministered(t)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

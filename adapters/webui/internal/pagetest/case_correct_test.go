@@ -31,7 +31,7 @@ func (act *fixture) correct(officer string, on response, number, event string, i
 }
 
 // "Sửa" beside a value leads to its form. Nothing is recorded until the preview has been shown.
-func TestValueIsCorrectedAfterAPreview(t *testing.T) {
+func TestCaseFieldCorrectionIsSavedOnlyAfterPreview(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nỡ")
 	address := "/cases/" + number + "/correct?do=" + engine.Correct + "&field=owner"
@@ -52,7 +52,7 @@ func TestValueIsCorrectedAfterAPreview(t *testing.T) {
 }
 
 // Replacing a document needs no preview, because a preview would not depend on the files.
-func TestAttachmentIsReplacedInOneStep(t *testing.T) {
+func TestAttachmentCorrectionIsSavedWithoutPreview(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.transition(number, "an", "ask")
@@ -63,7 +63,7 @@ func TestAttachmentIsReplacedInOneStep(t *testing.T) {
 }
 
 // A void waits for the head, who sees why and what it does, and confirms it with one click.
-func TestHeadConfirmsAVoid(t *testing.T) {
+func TestRequestToVoidCaseTakesEffectOnlyAfterUnitHeadConfirms(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	page := p.get("binh", "/cases/"+number+"/correct")
@@ -90,7 +90,7 @@ func TestHeadConfirmsAVoid(t *testing.T) {
 }
 
 // An ended case is on nobody's worklist, but the request to reopen it must appear on the head's.
-func TestEndedCaseIsReopened(t *testing.T) {
+func TestWithdrawnCaseIsReopenedAfterUnitHeadConfirmsRequest(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.transition(number, "binh", "withdraw")
@@ -112,7 +112,7 @@ func TestCaseReceivedOnPaperDuringOutageCanBeBackdated(t *testing.T) {
 }
 
 // The desk gets the form of the day on which it took the dossier.
-func TestReceptionShowsTheFormOfTheDayOfReceipt(t *testing.T) {
+func TestBackdatedReceptionUsesFormOfProcedureVersionInForceAtTimeOfReceipt(t *testing.T) {
 	p := newFixture(t)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	second := strings.NewReplacer("version: 1", "version: 2", "needs: [owner]", "needs: [owner, floors, drawing]").Replace(permit)
@@ -169,7 +169,7 @@ func newExtended(t *testing.T) (act *fixture, number string) {
 	return act, number
 }
 
-func TestAnExtensionIsCorrectedOnThePage(t *testing.T) {
+func TestCorrectionPageValidatesPreviewsAndSubmitsChangeToDeadlineExtension(t *testing.T) {
 	act, number := newExtended(t)
 	address := "/cases/" + number + "/correct?do=" + engine.Correct + "&field=extend-legal"
 	act.expect(act.get("binh", "/cases/"+number+"/correct"), http.StatusOK, "Gia hạn nhầm", `href="`+address+`"`)
@@ -186,7 +186,7 @@ func TestAnExtensionIsCorrectedOnThePage(t *testing.T) {
 	act.expect(page, http.StatusOK, `id="pending"`, "10 ngày làm việc → không gia hạn")
 }
 
-func TestAnExtensionIsCorrectedInABrowser(t *testing.T) {
+func TestDeadlineExtensionCanBeCorrectedAndConfirmedInBrowser(t *testing.T) {
 	act, number := newExtended(t)
 	user := "binh"
 	b, site := act.browse(&user)

@@ -58,7 +58,7 @@ func (act *fixture) adoptPermit(pairs ...string) {
 	act.check(err)
 }
 
-func TestNewBusinessesAreDownloadedAndFoundByName(t *testing.T) {
+func TestBusinessRegistrationCasesCanBeExportedToExcelAndFoundByBusinessName(t *testing.T) {
 	act := newStandardProvince(t, 1)
 	files := []source.File{act.shippedFile("household-business"), act.shippedFile("alcohol-retail-licence")}
 	_, err := admin.For(act.Operator()).Adopt(t.Context(), admin.Adoption{Files: files, Bindings: map[string][]string{"kinh_te": {"kt"}}})
@@ -170,7 +170,7 @@ func TestDownloadHasOneColumnForEachFieldAcrossVersions(t *testing.T) {
 	}
 }
 
-func TestDownloadNeedsOneProcedure(t *testing.T) {
+func TestCaseListExportIsRefusedWithoutProcedureFilter(t *testing.T) {
 	act := newFixture(t)
 	act.fileCase("Trần Thị Nở")
 	act.expectNone(act.get("an", "/cases"), "/cases.xlsx")

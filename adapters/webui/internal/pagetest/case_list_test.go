@@ -136,7 +136,7 @@ func TestCaseListDescribesActiveFilters(t *testing.T) {
 	}
 }
 
-func TestCaseListLabelRemovesFilterAndHeadingSorts(t *testing.T) {
+func TestCaseListFilterChipRemovesItsFilterAndColumnHeadingTogglesSortOrder(t *testing.T) {
 	p, _ := newBusyWard(t)
 	const address = "/cases?on_time_in=2026-11&charged=mot-cua&unit=mot-cua&limit=5"
 	p.expect(p.get("an", address), http.StatusOK, `name="on_time_in" value="2026-11"`, `value="mot-cua" selected`)
@@ -152,7 +152,7 @@ func TestCaseListLabelRemovesFilterAndHeadingSorts(t *testing.T) {
 	}
 }
 
-func TestRemovingFilterLabelKeepsFiltersSharedWithAnotherPeriod(t *testing.T) {
+func TestRemovingPeriodFilterKeepsFiltersThatAnotherPeriodFilterUses(t *testing.T) {
 	p, _ := newBusyWard(t)
 	for query, want := range map[string]string{
 		"worked_in=2026-11&step=sign&sent_back=true":                  "/cases",

@@ -32,7 +32,7 @@ func TestCasePageDistinguishesLateStepFromOverdueCase(t *testing.T) {
 	p.expectNone(p.get("an", address).section("latest"), "tự động")
 }
 
-func TestAFindingOffersEachReaderTheNextStep(t *testing.T) {
+func TestDelayFindingOffersApologyLinkToAssigneeAndExplanationRequestToUnitHead(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer(
 		"starts: [sign]", "starts: [examine]",
 		"data:\n", "data:\n  promised: {type: date, title: Ngày hẹn lại | New date}\n",
@@ -88,7 +88,7 @@ func TestAMistypedApologyIsCorrectedAndPrintedAgain(t *testing.T) {
 	p.expectNone(letter, "30/12/2026")
 }
 
-func TestTheClerkIsAskedForTheNameAndShownTheFee(t *testing.T) {
+func TestReceptionFormRequiresApplicantNameAndPaymentFormShowsFeeDue(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer(
 		"data:\n", `data:
   applicant_name: {type: string, personal: true, title: Họ tên | Name}
@@ -117,7 +117,7 @@ func TestTheClerkIsAskedForTheNameAndShownTheFee(t *testing.T) {
 }
 
 // The desk and then the leaders leave a case untouched for two weeks each.
-func TestRelatedFindingsShareOneLine(t *testing.T) {
+func TestCasePageGroupsTwoDelayFindingsIntoOneLine(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14)))
@@ -130,7 +130,7 @@ func TestRelatedFindingsShareOneLine(t *testing.T) {
 	}
 }
 
-func TestLateCasePageShowsApplicationFirstToAssignee(t *testing.T) {
+func TestLateCasePagePutsDetailsAboveTimelineOnlyForOfficersWhoCanWorkOnIt(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 8)))

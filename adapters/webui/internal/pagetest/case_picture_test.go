@@ -50,7 +50,7 @@ func (act *fixture) expectPath(hours int, number string, want ...string) view.Ti
 }
 
 // Claiming a case does not begin a new bar. A wait or a suspension is charged to nobody.
-func TestTimelineBarsFollowAssignee(t *testing.T) {
+func TestTimelineStartsNewBarOnHandoverWaitOrSuspensionButNotOnClaim(t *testing.T) {
 	const suspend = "everywhere:\n  suspend: {title: Dừng | Suspend, by: desk, suspends: Chờ tòa | Until the court rules}\n"
 	act := newFixtureWith(t, strings.Replace(permit, "everywhere:\n", suspend, 1))
 	number := act.fileCase("Trần Thị Nở")
@@ -94,7 +94,7 @@ func TestTimelineShowsLoopAndWhoCausedDelay(t *testing.T) {
 	b.Inspect("picture-loop")
 }
 
-func TestTimelineChargesMistakenEndingToItsAuthor(t *testing.T) {
+func TestTimelineCountsTimeCaseWasWronglyClosedAsOverrunOfUnitThatClosedIt(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
 	act.moveAt(1, number, "binh", "submit")

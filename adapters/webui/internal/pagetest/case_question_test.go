@@ -43,7 +43,7 @@ func (act *fixture) browseWithDownloads(user *string) (*browsertest.Browser, str
 }
 
 // The transition also issues an apology to the applicant, which quotes the reason.
-func TestTheFormSaysIfTheApplicantReadsTheQuestion(t *testing.T) {
+func TestConsultationFormSaysThatApplicantAndConsultedOfficesWillReadItsText(t *testing.T) {
 	act := newShippedProvince(t)
 	act.adoptShipped(provinceAdministrator, "death-registration", nil)
 	w := &walker{fixture: act, now: monday, district: shippedWard, staff: []string{"em"}}
@@ -53,7 +53,7 @@ func TestTheFormSaysIfTheApplicantReadsTheQuestion(t *testing.T) {
 	act.expect(form, http.StatusOK, "nguyên văn", "Các cơ quan được hỏi ý kiến sẽ đọc")
 }
 
-func TestAnOfficerPutsAQuestionToTwoFormerWardsInABrowser(t *testing.T) {
+func TestOfficerCanSendVerificationRequestToTwoOtherWardsInBrowser(t *testing.T) {
 	const question = "Ông Nam có đăng ký kết hôn trong các năm 2015–2020 không?"
 	act := newShippedProvince(t)
 	act.load(thirdWard)

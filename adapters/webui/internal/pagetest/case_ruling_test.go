@@ -70,7 +70,7 @@ func TestHeadCanExcuseOverrunFromTimeBreakdownRow(t *testing.T) {
 
 // The case visits the desk twice, without an assigned officer, and is with the leaders in between. A ruling that
 // spanned both visits would excuse the leaders' hour too, so the form proposes only the longer visit.
-func TestRulingFormExcludesStepsBetweenStateVisitsOfRow(t *testing.T) {
+func TestExcuseDelayFormDefaultsToPeriodThatExcludesOtherUnitsSteps(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1))
 	number := act.fileCase("Trần Thị Nở")

@@ -208,7 +208,7 @@ func TestUserWithoutWorklistGetsUsefulHomePage(t *testing.T) {
 	p.expect(p.get("nobody", "/"), http.StatusForbidden, "Không có quyền")
 }
 
-func TestDeskOffersOnlyPossibleTransitions(t *testing.T) {
+func TestWorklistHidesButtonOfTransitionWhoseUseLimitIsReached(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permit, "      ask: {", "      hurry: {title: Trình gấp | Hurry, at_most: 1, to: sign}\n      ask: {", 1))
 	number := p.fileCase("Trần Thị Nở")
 	p.transition(number, "an", "claim")
@@ -248,7 +248,7 @@ func TestDeskCountsUnclaimedWork(t *testing.T) {
 
 // Applicants who must bring a paper or collect a result are listed with their telephone numbers,
 // and a call is recorded with one click.
-func TestCounterListsWhomToCall(t *testing.T) {
+func TestCounterPageListsApplicantsToPhoneAboutMissingDocumentsOrReadyResults(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer(
 		"needs: [owner],", "needs: [owner], issues: receipt,",
 		"Sign, to: done}", "Sign, to: collect}",

@@ -89,7 +89,7 @@ func TestCasePageListsEachPostponementWithItsOwnDate(t *testing.T) {
 		"18/11/2026 10:00, Transfer from Ward near: due date postponed by 8 h of working time, recorded by the office alone.")
 }
 
-func TestTimelineHasBarForEachEarlierCase(t *testing.T) {
+func TestTimelineOfTransferredCaseHasBarForEachPreviousWard(t *testing.T) {
 	act := newReceivingWards(t)
 	act.sendToWard(1, act.fileCase("Vũ Văn Ba"), "an", "near")
 	act.sendToWard(2, "near-261116-0001", "an", "third")
@@ -110,7 +110,7 @@ func TestTimelineHasBarForEachEarlierCase(t *testing.T) {
 	act.expect(act.get("an", "/cases/"+last), http.StatusOK, heading+". Từ đó, ")
 }
 
-func TestAVoidedCaseOffersItsReplacement(t *testing.T) {
+func TestVoidedCasePageLinksToReceptionFormForReplacementCase(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Vũ Văn Ba")
 	link := "/reception?follows=" + number + "&procedure=permit"
@@ -139,7 +139,7 @@ func TestAVoidedCaseOffersItsReplacement(t *testing.T) {
 	act.expectNone(act.get("an", "/cases/"+number), link)
 }
 
-func TestTheCounterAsksAboutAVoidedCaseOfTheSameName(t *testing.T) {
+func TestReceptionAsksWhetherNewCaseReplacesVoidedCaseWithSameApplicantName(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Vũ Văn Ba")
 	void := engine.Command{Event: engine.Void, Actor: "an", Input: map[string]any{"reason": "Nhập nhầm"}}

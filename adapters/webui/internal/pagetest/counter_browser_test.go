@@ -96,7 +96,7 @@ func (c busyCounter) browseMetered() (*browsertest.Browser, string) {
 	return b, s.URL + "/?signed-in"
 }
 
-func TestCounterJobsTakeFewActions(t *testing.T) {
+func TestCommonCounterTasksTakeExpectedNumberOfUserActions(t *testing.T) {
 	browsertest.Chromium(t) // skips the test before its fixture is built
 	for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
 		t.Run(string(lang), func(t *testing.T) {
@@ -236,7 +236,7 @@ func TestCounterFormIsUpdatedInPlace(t *testing.T) {
 }
 
 // The two procedures have different fields for the applicant's name.
-func TestTypingSurvivesAChangeOfProcedure(t *testing.T) {
+func TestReceptionFormKeepsTypedNameAndPhoneWhenProcedureIsSwitched(t *testing.T) {
 	browsertest.Chromium(t) // skips the test before its fixture is built
 	b, address := newBusyCounter(t).browse(new("em"))
 	expectTyped := func(nameField, name, phone string) {
@@ -280,7 +280,7 @@ func TestCounterWarnsOfAnIncompleteSupplement(t *testing.T) {
 	c.expect(done, http.StatusOK, "Quầy một cửa", "Đã ghi “Đã bổ sung”")
 }
 
-func TestCounterIsTheHomeOfClerksOnly(t *testing.T) {
+func TestSignInRedirectsOnlyReceptionClerksToCounterPage(t *testing.T) {
 	act := newEmptyWard(t)
 	for officer, want := range map[string]string{"em": "/reception", "nga": "/", "anh": "/"} {
 		if got := act.get(officer, "/?signed-in").Header().Get("Location"); got != want {
@@ -314,7 +314,7 @@ func TestCounterShowsTabsAndRecentlyUsedProcedures(t *testing.T) {
 	}
 }
 
-func TestCertifiedCopyTakesSevenClicks(t *testing.T) {
+func TestCertifiedCopyCaseIsCompletedInSevenClicks(t *testing.T) {
 	browsertest.Chromium(t) // skips the test before its fixture is built
 	act := newEmptyWard(t)
 	act.fileCopy("desk", "") // so that the procedure is among the most used

@@ -73,7 +73,7 @@ func TestInboxActionsPreserveTypedInput(t *testing.T) {
 	expect(`document.querySelector(".do [name='number.fee_paid']").value`, "8000")
 }
 
-func TestLogbookListsACaseOnTheDayOfItsReceipt(t *testing.T) {
+func TestLogbookListsBackdatedCaseOnDayOfReceiptOnceUnitHeadConfirms(t *testing.T) {
 	act := newFixtureWith(t, strings.Replace(permit, "starts: [sign], ", "", 1))
 	act.check(act.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{
@@ -92,7 +92,7 @@ func TestLogbookListsACaseOnTheDayOfItsReceipt(t *testing.T) {
 	}
 }
 
-func TestLogbookNamesThePaymentForAnOlderCase(t *testing.T) {
+func TestDailyLogbookShowsCaseNumberAndAmountOfFeePaidForOlderCase(t *testing.T) {
 	act := newEmptyWard(t)
 	number := act.finishCopy("desk")
 	act.check(act.Advance(t.Context(), time.Date(2026, 12, 2, 2, 0, 0, 0, time.UTC)))
@@ -100,7 +100,7 @@ func TestLogbookNamesThePaymentForAnOlderCase(t *testing.T) {
 	act.expect(act.get("em", "/register"), http.StatusOK, "("+number+": 4.000 đồng)")
 }
 
-func TestInternalServerWarnsOfAnOnlineResult(t *testing.T) {
+func TestReceptionPageWarnsOfOnlineDeliveryWhenServerHasNoPublicAddress(t *testing.T) {
 	act := newEmptyWard(t)
 	act.finishCopy("online")
 	act.expect(act.get("em", "/reception"), http.StatusOK, `value="online"`, "Kết quả đã có trực tuyến")

@@ -32,7 +32,7 @@ func (act *fixture) signCopy(number string) {
 	}
 }
 
-func TestHandOverRowHasTheDeliveryAndTheFee(t *testing.T) {
+func TestResultHandoverRowShowsDeliveryMethodAndFee(t *testing.T) {
 	act := newEmptyWard(t)
 	ward := act.in("phuong-hoan-kiem")
 	tests := []struct{ resultBy, says, paid, number string }{
@@ -65,7 +65,7 @@ func TestHandOverRowHasTheDeliveryAndTheFee(t *testing.T) {
 	act.expect(act.get("em", "/register?on=2026-12-02"), http.StatusOK, "<b>6.000 đồng</b>")
 }
 
-func TestHandOverRowHidesTheAddress(t *testing.T) {
+func TestResultHandoverRowHidesDeliveryAddressFromUninvolvedUnit(t *testing.T) {
 	act := newEmptyWard(t)
 	number := act.fileCopy("post", "5 Hàng Gai")
 	act.signCopy(number)
@@ -78,7 +78,7 @@ func TestHandOverRowHidesTheAddress(t *testing.T) {
 	act.expectNone(page, "Hàng Gai", "Gửi qua bưu chính", "Trả tại quầy")
 }
 
-func TestOnlineResultAsksForItsFile(t *testing.T) {
+func TestFormRequiresResultFileUploadWhenDeliveryIsOnline(t *testing.T) {
 	act := newEmptyWard(t)
 	number := act.fileCopy("online", "")
 	act.signCopy(number)

@@ -134,7 +134,7 @@ func (act *fixture) visit(user, pattern, district, ref string) string {
 	return strings.ReplaceAll(answer, ref, "REF")
 }
 
-func TestEveryPageEnforcesRightsOfReceivingDesk(t *testing.T) {
+func TestEveryRouteLimitsClerkToCasesTheirDeskReceivedForAnotherWard(t *testing.T) {
 	routes := mountedRoutes(t)
 	for _, pattern := range routes {
 		if !slices.Contains(routesForTakenIn, pattern) && !slices.Contains(routesWithoutTakenIn, pattern) {
@@ -199,7 +199,7 @@ func TestEveryPageEnforcesRightsOfReceivingDesk(t *testing.T) {
 	}
 }
 
-func TestDeskReceivesForAnotherWard(t *testing.T) {
+func TestClerkCanOpenCaseForAnotherWardOnlyInSameProvince(t *testing.T) {
 	act := newReceivingWards(t)
 	act.takeIn("an", "Đỗ Minh") // no warning may reveal this case to the other ward
 	page := act.get("near:binh", "/reception")

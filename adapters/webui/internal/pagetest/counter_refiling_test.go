@@ -71,7 +71,7 @@ func TestAuditorFindsUnlinkedRefiledApplication(t *testing.T) {
 	}
 }
 
-func TestTheCounterLinksARefilingThatTheClerkChooses(t *testing.T) {
+func TestClerkCanLinkResubmittedApplicationToWithdrawnCase(t *testing.T) {
 	act := withdrawAndEnterAgain(t, withdrawnNumber)
 	refiled, err := act.Operator().Case(t.Context(), refiledNumber)
 	act.check(err)

@@ -21,7 +21,7 @@ func TestPagesShowCounterHours(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+number+"?history"), http.StatusOK, "Giờ trực một cửa vào ngày nghỉ hằng tuần không tính vào thời hạn")
 }
 
-func TestTheSetUpOffersCounterHours(t *testing.T) {
+func TestSetupPageValidatesAndSavesSaturdayCounterHours(t *testing.T) {
 	act, address := newSetup(t)
 	page := act.get("", address)
 	act.expect(page, http.StatusOK, "Giờ trực một cửa thứ bảy", "không tính vào thời hạn")

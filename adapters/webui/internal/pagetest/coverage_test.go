@@ -112,7 +112,7 @@ func TestImportedProcedureIsPilotedThenRolledOutToAllWards(t *testing.T) {
 	b.Expect("All 12 wards follow the standard exactly.", "0 procedures are in force")
 }
 
-func TestCoveragePageShowsWardClosureAsExceptionToAnyClerk(t *testing.T) {
+func TestCoveragePageShowsClerkAnotherWardsDayOffAsException(t *testing.T) {
 	p := newStandardProvince(t, 3)
 	p.expect(p.get("xa-1:an", "/coverage"), http.StatusOK, "Cả 3 xã, phường")
 
@@ -120,7 +120,7 @@ func TestCoveragePageShowsWardClosureAsExceptionToAnyClerk(t *testing.T) {
 	p.expect(p.get("xa-1:an", "/coverage"), http.StatusOK, "1 ngoại lệ", "19/11/2026: “Bão số 9”", "Xã 2")
 }
 
-func TestUnmatchedRoleMustBeBoundBeforeConfirmation(t *testing.T) {
+func TestProcedureRolloutCannotBeConfirmedUntilEveryRoleIsMappedToUnit(t *testing.T) {
 	p := newStandardProvince(t, 2)
 	draft := source.File{Name: "draft.yaml", Text: []byte(strings.Replace(permit, "procedure: permit", "procedure: draft", 1))}
 	_, err := admin.For(p.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(permit)}, draft)

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestEveryListNamesADamagedCaseOnce(t *testing.T) {
+func TestCaseListPagesWarnOfCorruptedCaseExactlyOnce(t *testing.T) {
 	p := newFixtureWithCity(t)
 	broken := p.fileCase("Trần Thị Nở")
 	sound := p.fileCase("Trần Thị Mơ")

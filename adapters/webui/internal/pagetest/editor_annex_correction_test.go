@@ -66,7 +66,7 @@ func (s *annexSession) expectFile(parts ...string) {
 	}
 }
 
-func TestAnnexQuestionsAreAnsweredByTheirControls(t *testing.T) {
+func TestAnsweringAnnexImportQuestionsUpdatesGeneratedProcedureFile(t *testing.T) {
 	p := newFixture(t)
 
 	s := openAnnex(p, "2 ngày", "2 ngày hoặc 3 ngày")
@@ -95,7 +95,7 @@ func TestAnnexQuestionsAreAnsweredByTheirControls(t *testing.T) {
 	s.expectFile(",x,,x,,B3,Ký duyệt") // the kept row decides and is checked
 }
 
-func TestAnnexRolesAndOfficesAreTypedInWords(t *testing.T) {
+func TestAnnexImportConvertsTypedRoleAndOfficeTitlesToIdentifiers(t *testing.T) {
 	s := openAnnex(newFixture(t))
 	s.press("edit", "8")
 	s.press("typed_owner.8", "Trưởng phòng Tư pháp", "edit", "8")
@@ -104,7 +104,7 @@ func TestAnnexRolesAndOfficesAreTypedInWords(t *testing.T) {
 	s.expectFile("at: kiem_lam")
 }
 
-func TestARefusedCorrectionOfAnAnnexKeepsItsInputs(t *testing.T) {
+func TestAnnexImportKeepsFormInputWhenCorrectionIsRejected(t *testing.T) {
 	s := openAnnex(newFixture(t))
 	s.press("edit", "8")
 	s.press("cell.8.1", "Đo đạc", "decides.9", "10", "typed_at.8", "113", "show", "actors")
@@ -116,7 +116,7 @@ func TestARefusedCorrectionOfAnAnnexKeepsItsInputs(t *testing.T) {
 	s.expectFile(`duty: "Đo đạc"`)
 }
 
-func TestAnAddedRowOfAnAnnexCanBeRemoved(t *testing.T) {
+func TestAnnexImportLetsUserRemoveManuallyAddedRow(t *testing.T) {
 	s := openAnnex(newFixture(t))
 	before := sent(s.page, "text").Get("text")
 	s.press("edit", "8")
@@ -126,7 +126,7 @@ func TestAnAddedRowOfAnAnnexCanBeRemoved(t *testing.T) {
 	s.expectFile(before)
 }
 
-func TestAnAddedRowThatBecameAHeadingCanBeRemoved(t *testing.T) {
+func TestAnnexImportLetsUserRemoveAddedRowAfterMarkingItAsHeading(t *testing.T) {
 	s := openAnnex(newFixture(t))
 	before := sent(s.page, "text").Get("text")
 	s.press("edit", "8")
@@ -136,14 +136,14 @@ func TestAnAddedRowThatBecameAHeadingCanBeRemoved(t *testing.T) {
 	s.expectFile(before)
 }
 
-func TestAPrintedRowCannotBeRemovedBeforeAHeadingIsFound(t *testing.T) {
+func TestAnnexImportOffersNoRemovalOfOriginalRowWhenTableHeaderIsUndetected(t *testing.T) {
 	s := openAnnex(newFixture(t), ";Thời gian\n", ";Số ngày\n")
 	s.press("edit", "2")
 	s.expect(s.page, s.page.Code, `name="cell.2.1"`)
 	s.expectNone(s.page, `name="remove"`)
 }
 
-func TestAcceptedAnnexTotalIsQuestionedAgainWhenSumChanges(t *testing.T) {
+func TestAnnexImportAsksToReconfirmTotalTimeWhenStepDurationChanges(t *testing.T) {
 	s := openAnnex(newFixture(t), "5 ngày", "6 ngày")
 	s.press("confirm", "11")
 	s.press("edit", "8")
@@ -153,7 +153,7 @@ func TestAcceptedAnnexTotalIsQuestionedAgainWhenSumChanges(t *testing.T) {
 	s.expectOpen("11")
 }
 
-func TestAnnexStepWithoutActorRequiresAnswer(t *testing.T) {
+func TestAnnexImportRefusesToConfirmStepUntilItsRoleIsChosen(t *testing.T) {
 	s := openAnnex(newFixture(t), "Chuyên viên Phòng Kinh tế", "") // with one actor fewer, the step is row 7
 	s.press("confirm", "7")
 	s.expect(s.page, http.StatusUnprocessableEntity, "Hãy chọn vai trò")
@@ -163,7 +163,7 @@ func TestAnnexStepWithoutActorRequiresAnswer(t *testing.T) {
 	s.expectFile("owner: head")
 }
 
-func TestAnnexFormCannotAmplifyLongValueAcrossManyRows(t *testing.T) {
+func TestAnnexImportRejectsLongValueAppliedToThousandsOfRowsAsTooLarge(t *testing.T) {
 	s := openAnnex(newFixture(t))
 	page := s.pressAnnex("an", s.page, "kind."+strings.Repeat("8-", 20_000)+"8", strings.Repeat("x", 20_000))
 	s.expect(page, http.StatusUnprocessableEntity, "quá lớn")

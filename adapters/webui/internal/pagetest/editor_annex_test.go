@@ -236,7 +236,7 @@ func correctLandWorkbook(act *fixture, workbook []byte) []byte {
 }
 
 // A procedure with an open question is not published, and neither is any without a decision or without the right.
-func TestAnnexPublishingRequiresAnswersDecisionAndPermission(t *testing.T) {
+func TestPublishingAnnexRequiresAnsweredQuestionsDecisionNumberAndPermission(t *testing.T) {
 	p := newProvince(t, 1)
 	page := p.post(jurist, annexURL, url.Values{"pasted": {decisionAnnex(2) + strings.ReplaceAll(treeAnnex, "\t", ";")}})
 	p.expect(page, http.StatusOK, "Đã đọc 3 thủ tục", "2 thủ tục đã sẵn sàng")
@@ -271,7 +271,7 @@ func TestAnnexPublishingRequiresAnswersDecisionAndPermission(t *testing.T) {
 }
 
 // An office counts as bound as soon as a district binds it to a unit, even if no procedure in force uses it yet.
-func TestAnnexPageNamesOfficeThatNoDistrictHasBound(t *testing.T) {
+func TestAnnexImportWarnsOfOfficeThatNoDistrictMapsToUnit(t *testing.T) {
 	const unbound = "Chưa địa phương nào gắn"
 	p := newProvince(t, 1)
 	page := p.confirmAll(jurist, p.post(jurist, annexURL, url.Values{"pasted": {landAnnex}}))
@@ -287,7 +287,7 @@ func TestAnnexPageNamesOfficeThatNoDistrictHasBound(t *testing.T) {
 }
 
 // Every table of an annex is either imported or reported as left out. The form keeps the text of a refused annex.
-func TestAnnexAccountsForEveryTable(t *testing.T) {
+func TestAnnexImportReportsEveryTableAsReadOrSkipped(t *testing.T) {
 	testenv.NeedFull(t)
 	p := newFixture(t)
 	post := func(text string) response { return p.post("an", annexURL, url.Values{"pasted": {text}}) }
@@ -318,7 +318,7 @@ func TestUndetectedAnnexHeadingCanBeMarkedManually(t *testing.T) {
 }
 
 // The worksheet of a form is checked like a file, and a refusal does not lose it.
-func TestInvalidWorksheetIsRefusedAndKeptInForm(t *testing.T) {
+func TestAnnexImportRejectsInvalidWorksheetWithoutLosingEarlierAnswers(t *testing.T) {
 	const refused = http.StatusUnprocessableEntity
 	p := newFixture(t)
 	page := p.confirmAll("an", p.post("an", annexURL, url.Values{"pasted": {landAnnex}}))
@@ -377,7 +377,7 @@ func TestLongAnnexFormHasInputsOnlyForVisibleRows(t *testing.T) {
 	p.expect(p.pressAnnex("an", page, "open", "2400"), http.StatusOK, "Đã đọc 20 thủ tục", `name="kind.2400"`)
 }
 
-func TestAnnexIsAnsweredInTheBrowser(t *testing.T) {
+func TestAnnexImportQuestionsCanBeAnsweredInBrowser(t *testing.T) {
 	// The questions about the column and the actor are the only ones of the first procedure. The second procedure has
 	// three more, and the third has two.
 	answerAnnexInBrowser(t, annexAnswers{
@@ -389,7 +389,7 @@ func TestAnnexIsAnsweredInTheBrowser(t *testing.T) {
 	})
 }
 
-func TestSampleAnnexIsAnsweredInTheBrowser(t *testing.T) {
+func TestSampleAnnexImportQuestionsCanBeAnsweredInBrowser(t *testing.T) {
 	answerAnnexInBrowser(t, annexAnswers{
 		file:       testenv.Shared(t, "definitions/annexes/quang-ninh-295-communes.docx"),
 		procedures: 26,

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestPublishedListIsImportedWithTheDivisionFromThePage(t *testing.T) {
+func TestProcedureListImportAssignsProceduresToDivisionEnteredInForm(t *testing.T) {
 	const list = `STT;Tên thủ tục hành chính;Thời hạn giải quyết;Địa điểm thực hiện;Phí, lệ phí
 1;Đào giếng (1.900004);10 ngày làm việc;Trung tâm;Không
 B;THỦ TỤC HÀNH CHÍNH BỊ BÃI BỎ

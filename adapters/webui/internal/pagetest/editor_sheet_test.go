@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestACatalogueSheetIsPublishedInTheBrowser(t *testing.T) {
+func TestPastedProcedureSpreadsheetCanBePreviewedAndPublishedInBrowser(t *testing.T) {
 	const sheet = `Code,Title,Sector,Decision,Division,Time limit,Fee,Documents
 1.900001,Cấp thẻ cho đàn dê,Chăn nuôi,7/QĐ-UBND,Phòng Kinh tế,5 ngày làm việc,20.000 đồng,"Đơn xin thẻ
 Ảnh đàn dê"

@@ -113,7 +113,7 @@ steps:
   collect: {owner: one_stop, duty: Trả kết quả | Hand over}
 `
 
-func TestTheDecidingStepIsChosenInTheTable(t *testing.T) {
+func TestEditorTableTracksWhichStepDecidesCaseAsRowsAreMovedOrRemoved(t *testing.T) {
 	p := newFixture(t)
 	page := p.submit("an", "/editor", url.Values{"text": {committeeFile}})
 	press := func(more url.Values, checked string, words ...string) {
@@ -135,7 +135,7 @@ func TestTheDecidingStepIsChosenInTheTable(t *testing.T) {
 	press(url.Values{"cell.steps.decides": {"0"}}, "0", "Bước 1 quyết định hồ sơ: Chuyên viên Sở.")
 }
 
-func TestTheDecidingStepIsChosenWithoutScripts(t *testing.T) {
+func TestEditorLetsUserChooseStepThatDecidesCaseWithoutJavaScript(t *testing.T) {
 	p := newFixture(t)
 	user := "an"
 	b, site := p.browse(&user)
@@ -151,7 +151,7 @@ func TestTheDecidingStepIsChosenWithoutScripts(t *testing.T) {
 	b.Inspect("deciding-step-vi")
 }
 
-func TestOfficesWaitsAndClassesAreEditedInTheTable(t *testing.T) {
+func TestEditorTableEditsStepOfficesWaitsAndTimeLimitsPerDistrictClass(t *testing.T) {
 	p := newFixture(t)
 	page := p.submit("an", "/editor", url.Values{"text": {committeeFile}})
 	press := func(edit func(url.Values), words ...string) {

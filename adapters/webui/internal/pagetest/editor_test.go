@@ -88,7 +88,7 @@ states:
 }
 
 // Bình is an officer of the division whose step belongs to officer@kinh_te.
-func TestTrialRunOffersOfficersWithRankInBody(t *testing.T) {
+func TestProcedureTrialRunOffersOfficersOfDivisionThatOwnsStep(t *testing.T) {
 	p, _ := newLicence(t)
 	page := p.get("an", "/editor/walk?from=permit")
 	p.expect(page, http.StatusOK, `<option value="binh">Lê Thị Bình, Phòng Kinh tế</option>`)
@@ -169,7 +169,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 }
 
 // A form packed into a URL can have a field without values, which no browser would send.
-func TestPackedFormMayHaveAnEmptyField(t *testing.T) {
+func TestTrialRunPageAcceptsURLPackedFormWithValuelessField(t *testing.T) {
 	p := newFixture(t)
 	form := url.Values{"text": {permit}, "actor": {"an"}, "sure": {"open"}, "value.owner": {}}
 	var packed bytes.Buffer

@@ -109,7 +109,7 @@ func TestEveryLinkedCountEqualsTheLengthOfItsList(t *testing.T) {
 }
 
 // Vũ Nam's case has gone to the signer and back several times, so one case accounts for several steps and transitions.
-func TestListBehindStepOrTransitionCountAlsoShowsCaseCount(t *testing.T) {
+func TestCountsOfStepsAndReturnsAlsoShowNumberOfCasesInvolved(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Vũ Nam")
 	for range 2 {
@@ -125,7 +125,7 @@ func TestListBehindStepOrTransitionCountAlsoShowsCaseCount(t *testing.T) {
 }
 
 // Chi has 8 hours to sign. She took 16 for each of six cases, and has had Hải's for 64.
-func TestListByOverrunShowsOverrunOfEachCase(t *testing.T) {
+func TestListOfDelayedCasesShowsHoursOverTimeLimitForEachCase(t *testing.T) {
 	p := newSlowSigner(t)
 	page := p.getInEnglish("chi", "/cases?overrun_in=2026-W48&charged=chi")
 	const whose = " of overrun in working time, charged to "
@@ -145,7 +145,7 @@ func TestOnlyAListOfAllOfAnOfficersCasesOffersToReassignThem(t *testing.T) {
 }
 
 // The tax office has had Nam's case for eleven days, and was allowed two.
-func TestTheRowOfAnOutsideBodyLinksToItsCases(t *testing.T) {
+func TestOverviewRowOfExternalAgencyLinksToCasesWaitingForIt(t *testing.T) {
 	const wait = "waits_for: agency\n    agency: Cơ quan thuế | Tax office"
 	p := newFixtureWith(t, strings.NewReplacer("waits_for: applicant", wait, "30 days", "2 days").Replace(permit))
 	waiting := p.fileCase("Vũ Nam")

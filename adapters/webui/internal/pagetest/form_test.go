@@ -54,7 +54,7 @@ func TestFormsShowHelpAndMarkEveryBadField(t *testing.T) {
 
 // The drawing is optional for the transition. But the first branch requires the drawing and issues it, and only a file
 // can be issued.
-func TestAFormAsksForTheFileThatItsBranchIssues(t *testing.T) {
+func TestTransitionFormRequiresUploadOnlyIfApplicableBranchIssuesDocument(t *testing.T) {
 	act := newFixtureWith(t, strings.Replace(permit, "issues: receipt, to: sign}",
 		`needs: ["drawing?"], choose: [{when: count.ask == 0, needs: [drawing], issues: drawing, to: sign}, {to: sign}]}`, 1))
 	number := act.fileCase("Trần Thị Nở")

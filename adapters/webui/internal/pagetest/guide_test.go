@@ -138,7 +138,7 @@ func (act *fixture) checkPictures(pictures ...guidePicture) {
 	}
 }
 
-func TestTheGuideShowsItsPictures(t *testing.T) {
+func TestEveryImageOnGuidePageIsServedAsPNG(t *testing.T) {
 	act := newFixture(t)
 	pictures := regexp.MustCompile(`<img src="([^"]+)"`).FindAllStringSubmatch(act.get("", "/guide").text, -1)
 	if len(pictures) != 5 {

@@ -29,7 +29,7 @@ roles: {administrator: [van-phong], auditor: [van-phong], desk:`, 1))
 }
 
 // Bình is an officer of the division whose step belongs to officer@kinh_te.
-func TestUserWithRankInBodyLandsOnWorklist(t *testing.T) {
+func TestOfficerOfDivisionThatOwnsStepLandsOnWorklistAfterSignIn(t *testing.T) {
 	act, _ := newLicence(t)
 	if got := act.get("binh", "/?signed-in").Header().Get("Location"); got != "/" {
 		t.Errorf("Bình lands on %q, want her work list", got)

@@ -64,7 +64,7 @@ func (act *fixture) expectSigned(want int) {
 }
 
 // The step was due on 18 November, and the result is due on 1 December, because the 24th is a holiday. Today is Friday the 27th.
-func TestALateStepDoesNotHideTheDueDate(t *testing.T) {
+func TestCaseListsStillShowCaseDueDateWhenCurrentStepIsLate(t *testing.T) {
 	act := newFixtureWith(t, tenDayPermit)
 	number := act.fileCase("Mai Thị Hoa")
 	act.fileCase("Mai Thị Hoa") // so that the search gives a list
@@ -78,7 +78,7 @@ func TestALateStepDoesNotHideTheDueDate(t *testing.T) {
 }
 
 // On 3 December the oldest case is overdue, although its present step has just begun, and another has missed its step.
-func TestUrgentWorkComesFirstWhoeverClaimedIt(t *testing.T) {
+func TestWorklistSortsCasesByUrgencyWhetherClaimedOrNot(t *testing.T) {
 	act := newFixtureWith(t, tenDayPermit)
 	overdue := act.fileCase("Mai Thị Hoa")
 	act.transition(overdue, "an", "submit")
@@ -144,7 +144,7 @@ func TestTransitionNeverRedirectsToAnotherSite(t *testing.T) {
 }
 
 // The link would ask for /many, which is no page.
-func TestAConfirmationHasNoLinkToTheOtherLanguage(t *testing.T) {
+func TestBulkActionConfirmationPageHasNoLanguageSwitchLink(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Lý Thu")
 	act.expect(act.get("an", "/"), http.StatusOK, "lang=en")
@@ -205,7 +205,7 @@ func TestBulkSigningSkipsCaseThatChanged(t *testing.T) {
 	act.expectSigned(1)
 }
 
-func TestBulkConfirmationSubmitsOnlyListedCases(t *testing.T) {
+func TestBulkActionConfirmationOmitsCaseClaimedByAnotherOfficer(t *testing.T) {
 	act := newFixture(t)
 	own := act.fileCase("Lý Thu")
 	others := act.fileCase("Mai Thị Hoa")
@@ -217,7 +217,7 @@ func TestBulkConfirmationSubmitsOnlyListedCases(t *testing.T) {
 }
 
 // The three actions are Space, Enter and Enter. Tab is not counted, because it stands for moving the mouse.
-func TestTenCasesAreSignedInThreeActions(t *testing.T) {
+func TestBulkSigningTenCasesTakesThreeUserActions(t *testing.T) {
 	for _, x := range []struct {
 		lang                string
 		hasScripts          bool
@@ -249,7 +249,7 @@ func TestTenCasesAreSignedInThreeActions(t *testing.T) {
 	}
 }
 
-func TestCasesThatAreSignedTogetherKeepTheirOwnTitles(t *testing.T) {
+func TestBulkSigningShowsEachProceduresOwnActionLabel(t *testing.T) {
 	certifying := strings.NewReplacer(
 		"procedure: permit", "procedure: copy", "sign: {title: Ký | Sign,", "sign: {title: Chứng thực | Certify,",
 	).Replace(permit)
@@ -277,7 +277,7 @@ func TestCasesThatAreSignedTogetherKeepTheirOwnTitles(t *testing.T) {
 	b.Inspect("work-confirm-titles")
 }
 
-func TestASubstituteSignsOwnAndOthersCasesTogether(t *testing.T) {
+func TestSubstituteCanBulkSignOwnCasesAndThoseOfAbsentOfficer(t *testing.T) {
 	act := newFixture(t)
 	numbers := act.fileForSignature(2)
 	act.transition(numbers[0], "chi", "claim")
@@ -350,7 +350,7 @@ func TestApplicantsCaseStatusIsFoundWithOneKeypress(t *testing.T) {
 }
 
 // This holds even for the first request, because the stored summaries suffice to count and sort the cases.
-func TestAWorkListReadsOnlyItsRowsAndTheirRelatives(t *testing.T) {
+func TestWorklistLoadsJournalsOnlyOfDisplayedAndRelatedCases(t *testing.T) {
 	w := newWardWithCases(t, 40)
 	for i := range 30 {
 		w.transition(w.fileCase(fmt.Sprint("Neighbour ", i)), "binh", "claim")

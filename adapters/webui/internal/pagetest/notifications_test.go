@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestOnlyAnOfficerChoosesTheirNotifications(t *testing.T) {
+func TestNotificationSettingsRejectNonOfficersAndUnknownLanguage(t *testing.T) {
 	p := newFixture(t)
 	p.expect(p.post("", "/notifications", url.Values{}), http.StatusSeeOther)
 	p.expect(p.get("nobody", "/notifications"), http.StatusForbidden)
@@ -22,7 +22,7 @@ func TestOnlyAnOfficerChoosesTheirNotifications(t *testing.T) {
 }
 
 // A clerk chooses notifications with JavaScript disabled. With JavaScript enabled, the worklist then updates itself.
-func TestClerkChoosesNotificationsAndDeskUpdatesInBrowser(t *testing.T) {
+func TestClerkCanSaveNotificationSettingsAndDeskPageAutoUpdatesInBrowser(t *testing.T) {
 	b, p := browsertest.Start(t), newFixture(t)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, "binh")))

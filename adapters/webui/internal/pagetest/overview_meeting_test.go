@@ -66,7 +66,7 @@ func newWardAtMeeting(t *testing.T) (p *fixture, overdue string) {
 
 const leadersAtMeeting = "Leaders 2 50.0% 1 of 2 50.0% 1 of 2 1 1 0 49 h"
 
-func TestMeetingPageDefaultsToLastFourWeeks(t *testing.T) {
+func TestOverviewPageShowsFiguresOfLastFourWeeksByDefault(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
 	const scope = "?district=xa-a&period=2026-W45..2026-W48"
 	page := p.getInEnglish("chi", "/city")
@@ -96,7 +96,7 @@ func TestMeetingPageDefaultsToLastFourWeeks(t *testing.T) {
 }
 
 // Chi sends the overdue case back at 8:00 on Monday, so it waits in a step that did not delay it.
-func TestMondaysPagesNameOnlyLastWeeksBottleneck(t *testing.T) {
+func TestOverviewOnMondayNamesStepThatCausedLastWeeksDelayAsBottleneck(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14).Add(-time.Hour)))
 	p.transition(overdue, "chi", "send_back")
@@ -114,7 +114,7 @@ func TestThePagesSayThatTheirHoursAreWorkingHours(t *testing.T) {
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK, "Hours are working hours.")
 }
 
-func TestAUnitUnfoldsOnlyIntoOfficersWhoseWorkLogsTheUserMayRead(t *testing.T) {
+func TestOverviewListsOnlyOfficersWhoseWorkLogsUserMayRead(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	p.expectLines(p.getInEnglish("an", "/city"), "Lê Thị Bình 1 0 0", "Nguyễn Văn An 0 0 0")
 
@@ -241,7 +241,7 @@ func TestOverviewOfPastPeriodMarksCurrentFigures(t *testing.T) {
 }
 
 // The desk and the signer of this ward each completed 30 steps without an overrun.
-func TestUnitWithoutOverrunIsPraised(t *testing.T) {
+func TestOverviewPraisesUnitThatMadeNoCaseLate(t *testing.T) {
 	p := newComparedTown(t)
 	p.expect(p.getInEnglish("dung", "/city?period=2026-11&district=xa-b"), http.StatusOK, "30 steps done, without making any case late")
 }

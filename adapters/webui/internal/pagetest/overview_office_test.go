@@ -83,7 +83,7 @@ func TestMeetingPageShowsDelayOfOfficeInAnotherDistrict(t *testing.T) {
 }
 
 // Chi's overrun is six days and an hour. She excuses Wednesday and Thursday.
-func TestUnitOverrunsAddUpToChartAfterRuling(t *testing.T) {
+func TestOverviewMovesExcusedHoursFromUnitsDelayToSeparateRow(t *testing.T) {
 	p, overdue := newWardAtMeeting(t)
 	_, err := p.in("xa-a").Do(t.Context(), overdue, engine.Command{
 		Event: engine.Rule, Actor: "chi",
@@ -100,7 +100,7 @@ func TestUnitOverrunsAddUpToChartAfterRuling(t *testing.T) {
 	p.expectNone(page, "follow_up")
 }
 
-func TestAWardIsNotBlamedForTheReturnsOfAnOfficeElsewhere(t *testing.T) {
+func TestWardOverviewExcludesCaseReturnsMadeByOfficeInAnotherDistrict(t *testing.T) {
 	const back = "back: {title: Back, needs: [reason], sends_back: true, to: check}"
 	permit := strings.Replace(surveyedPermit, "{measured:", "{"+back+", measured:", 1)
 	p := newSurveyedWard(t, permit)

@@ -40,7 +40,7 @@ func newComparedTown(t *testing.T) *fixture {
 }
 
 // The late cases missed their due date in November, and count in that month, although they were resolved in December.
-func TestAWardsRowInTheProvinceEqualsItsOwnPage(t *testing.T) {
+func TestWardFiguresInProvinceOverviewMatchWardsOwnOverview(t *testing.T) {
 	p := newComparedTown(t)
 	const province, ward = "/city?period=2026-11", "/city?district=xa-d&period=2026-11"
 	const figures = "30 20.0% 6 of 30 20.0% 6 of 30 0 0"
@@ -68,7 +68,7 @@ func TestAWardsRowInTheProvinceEqualsItsOwnPage(t *testing.T) {
 // wardOfRow matches the wards that have cases.
 var wardOfRow = regexp.MustCompile(`>Ward xa-([b-e])</a>`)
 
-func TestTheTableOfWardsIsSorted(t *testing.T) {
+func TestOverviewSortsWardTableByRequestedColumnAndDirection(t *testing.T) {
 	p := newComparedTown(t)
 	for column, want := range map[string]string{
 		"": "dcbe", "-name": "edcb", "on_time": "dcbe", "-on_time": "ebcd", "-received": "edcb", "praised": "bcde",
@@ -85,7 +85,7 @@ func TestTheTableOfWardsIsSorted(t *testing.T) {
 	p.expect(p.get("dung", "/city?period=2026-11&sort=on_time"), http.StatusOK, "/city?period=2026-11&sort=-on_time#")
 }
 
-func TestAWardWithoutARateIsSortedLast(t *testing.T) {
+func TestOverviewSortsWardWithoutOnTimeRateLastInBothDirections(t *testing.T) {
 	p := newTown(t, map[string]int{"xa-b": 1})
 	p.workIn("xa-c", "submit", "sign")
 	for _, column := range []string{"on_time", "-on_time"} {

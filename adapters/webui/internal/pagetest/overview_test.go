@@ -247,7 +247,7 @@ func TestOverviewPassesBrowserChecksAndWorksByKeyboard(t *testing.T) {
 	b.Inspect("overview-units")
 }
 
-func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {
+func TestOverviewDoesNotCountCaseAsOverdueWhenOnlyItsStepIsLate(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Mai Thị Hoa")
 	p.transition(number, "an", "submit")
@@ -258,7 +258,7 @@ func TestTheOverviewDoesNotCallALateStepOverdue(t *testing.T) {
 }
 
 // The signature was due on Tuesday the 17th, and the result is due on Monday the 23rd.
-func TestOverviewMessageCountsDueResultDespiteLateStep(t *testing.T) {
+func TestOverviewMessageCountsCaseAsDueSoonEvenIfItsStepIsLate(t *testing.T) {
 	p := newFixture(t)
 	p.transition(p.fileCase("Mai Thị Hoa"), "an", "submit")
 
@@ -271,7 +271,7 @@ func TestOverviewMessageCountsDueResultDespiteLateStep(t *testing.T) {
 }
 
 // A case that is voided before it is due counts in no figure, but keeps its finding about a loop.
-func TestAPeriodWithOnlyAFindingIsNotEmpty(t *testing.T) {
+func TestOverviewShowsUnansweredFindingOfVoidedCaseInOtherwiseEmptyPeriod(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Vũ Nam")
 	for range 4 {

@@ -184,7 +184,7 @@ func TestDeskOfSampleWardListsWaitingWork(t *testing.T) {
 var heredoc = regexp.MustCompile(`(?s)cat > (\w+\.yaml) <<'END'\n(.*?)END\n`)
 
 // The page of the tutorial's case CAFE-2 shows its loop.
-func TestPageOfTutorialCaseShowsItsLoop(t *testing.T) {
+func TestTutorialCasePageShowsCaseBeingSentBackAndForth(t *testing.T) {
 	const docs = "../../../../cmd/motcua/docs/"
 	p := &fixture{t: t}
 	tutorial, err := os.ReadFile(docs + "tutorial.md")

@@ -71,7 +71,7 @@ func decisionAnnex(n int) (annex string) {
 }
 
 // A decision takes six actions, without YAML, shell or scripts.
-func TestDecisionIsPublishedAndAdoptedInSixActions(t *testing.T) {
+func TestPublishingAndRollingOutProceduresOfLegalDecisionTakesSixUserActions(t *testing.T) {
 	const tables, wards = 4, 3
 	b, p := browsertest.Start(t), newStandardProvince(t, wards)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -201,13 +201,13 @@ func TestAdoptionRequiresPreviewAndAdministrator(t *testing.T) {
 	expectVersions("221")
 }
 
-func TestEditorComparesADraftWithTheUsualVersion(t *testing.T) {
+func TestEditorShowsProvinceUserDraftsChangesAgainstVersionInForce(t *testing.T) {
 	p := newProvince(t, 1)
 	draft := url.Values{"text": {strings.Replace(permit, "within: 5 working days", "within: 1 working day", 1)}}
 	p.expect(p.submit(jurist, "/editor", draft), 200, "So với phiên bản 1", "1 thay đổi")
 }
 
-func TestAnnexPageReportsProceduresThatItDoesNotAdopt(t *testing.T) {
+func TestAnnexImportReportsProceduresPublishedButRolledOutToNoDistrict(t *testing.T) {
 	p := newProvinceWithBodies(t, 1)
 	ofProvince := strings.NewReplacer("loại 1", "của sở", "1.900001", "1.900009", "Chủ tịch UBND xã", "Giám đốc Sở Y tế").Replace(decisionAnnex(1))
 	annex := url.Values{"pasted": {decisionAnnex(1) + "THỦ TỤC CẤP TỈNH\n" + ofProvince}, "decision": {"12/QĐ-UBND"}, "from": {"2027-02-01"}}
@@ -220,7 +220,7 @@ func TestAnnexPageReportsProceduresThatItDoesNotAdopt(t *testing.T) {
 	p.expect(p.post(jurist, "/editor/annex", annex), 200, "vẫn giữ ngày hiệu lực đã công bố")
 }
 
-func TestAmendedCasesCanBeMigrated(t *testing.T) {
+func TestProcedurePageOffersMigratingOpenCasesToNewVersion(t *testing.T) {
 	p := newProvince(t, 1)
 	p.fileCase("Lê Văn Tám")
 	next := source.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
@@ -244,7 +244,7 @@ func TestDraftsAndLinksStartFromVersionInForce(t *testing.T) {
 	}
 }
 
-func TestStalePreviewCannotUndoLaterAdoption(t *testing.T) {
+func TestConfirmingOutdatedRolloutPreviewSavesNothing(t *testing.T) {
 	const page = "/procedures/permit/adopt?version=2"
 	p := newProvince(t, 2)
 	for _, version := range []string{"version: 2", "version: 3"} {

@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestAMigrationNamesTheDistrictsThatItLeavesOut(t *testing.T) {
+func TestCaseMigrationPageNamesUnavailableDistrictsThatItSkips(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.load(strings.NewReplacer("xa-a", "xa-c", "Ward A", "Ward C", "roles: {", `roles: {administrator: ["xa-a:van-phong"], `).Replace(wardFile))
 	second := source.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}

@@ -204,7 +204,7 @@ func TestTaskFormAsksForUnitOnlyOnce(t *testing.T) {
 }
 
 // Release 0.5.0 set provinces up without these bindings.
-func TestAnOlderProvinceIsAskedForTheBindingsThatItLacks(t *testing.T) {
+func TestAddingBuiltInProceduresAsksOlderProvinceForMissingRoleMappings(t *testing.T) {
 	act := newShippedProvince(t)
 	province := admin.For(act.in("tinh-mau"))
 	exported, err := province.DistrictFile(t.Context())
@@ -233,7 +233,7 @@ func TestAnOlderProvinceIsAskedForTheBindingsThatItLacks(t *testing.T) {
 	}
 }
 
-func TestALoneWardAddsAShippedProcedure(t *testing.T) {
+func TestAdministratorOfStandaloneWardCanAddBuiltInProcedure(t *testing.T) {
 	act := newFixtureOf(t, procedures.Load)
 	act.load(`{language: 1, district: xa-a, calendar: vietnam, roles: {one_stop: ubnd, signer: ubnd}, procedures: {},
   units: {ubnd: {title: UBND, head: khoa, officers: {khoa: [administrator, signer], an: [one_stop, clerk]}}}}`)
@@ -286,7 +286,7 @@ func (act *fixture) verifyBirthAlone() {
 	w.verify("birth-registration", "xa-a", procedure.Done)
 }
 
-func TestALoneWardAddsAProcedureThatAsksAnotherCommune(t *testing.T) {
+func TestStandaloneWardCanAddAndRunProcedureThatConsultsAnotherCommune(t *testing.T) {
 	act := newFixtureOf(t, procedures.Load)
 	act.load(`{language: 1, district: xa-a, calendar: vietnam, procedures: {certified-copy: {}},
   roles: {one_stop: ubnd, signer: ubnd, clerk: ubnd},
@@ -295,7 +295,7 @@ func TestALoneWardAddsAProcedureThatAsksAnotherCommune(t *testing.T) {
 	act.verifyBirthAlone()
 }
 
-func TestDistrictFileBindingAnotherCommuneStillLoadsAndStarts(t *testing.T) {
+func TestDistrictFileMappingOtherCommuneRoleToLocalUnitStillLoadsAndRuns(t *testing.T) {
 	const forAll = `
 language: 1
 district: xa-a
@@ -324,7 +324,7 @@ procedures: {birth-registration: {}, verification-request: {version: 1}}
 	}
 }
 
-func TestDistrictFileWithFormerRolesRunsShippedProcedures(t *testing.T) {
+func TestDistrictFileWithLegacyRoleNamesStillRunsBuiltInProcedures(t *testing.T) {
 	const file = `
 language: 1
 district: xa-a

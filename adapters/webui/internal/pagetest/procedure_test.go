@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/browsertest"
 )
 
-func TestTheProcedurePageShowsTheMap(t *testing.T) {
+func TestProcedurePageShowsDiagramOfStepsWithTimeLimits(t *testing.T) {
 	p := newProvince(t, 1)
 	p.fileCase("Lê Văn Tám")
 	p.expect(p.get("an", "/procedures"), 200, "Xã A áp dụng <b>1 thủ tục</b>", "/procedures/permit?version=1")
@@ -52,7 +52,7 @@ func newQueuedWard(t *testing.T) *fixture {
 	return p
 }
 
-func TestTheMapHasFiguresForALeader(t *testing.T) {
+func TestProcedureDiagramShowsCaseCountsAndBottleneckToManager(t *testing.T) {
 	p := newQueuedWard(t)
 	page := p.get("chi", "/procedures/permit")
 
@@ -123,7 +123,7 @@ func TestProcedureMapPassesBrowserChecks(t *testing.T) {
 	b.Inspect("map-editor")
 }
 
-func TestACaseWithItsResultIsNotPendingOnTheMap(t *testing.T) {
+func TestProcedureDiagramDoesNotCountCaseAwaitingResultPickupAsPending(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(strings.Replace(permit, "to: done", "to: collect", 1), "stops: [done]", "stops: [collect]", 1)+
 		"  collect: {owner: desk, duty: Trả kết quả | Hand over, waits_for: applicant, within: 30 days, transitions: {hand_over: {title: Trả | Hand over, to: done}}}\n")
 	p.fileCase("Lê Văn Tám")
@@ -133,7 +133,7 @@ func TestACaseWithItsResultIsNotPendingOnTheMap(t *testing.T) {
 }
 
 // A case that reaches the signer at 9:00 has until 17:00 on the next day. That is 15 working hours, or 15 h.
-func TestTimeBudgetReadsSameOnEveryPage(t *testing.T) {
+func TestProcedureAndOfficerPagesShowSameTimeBudgetForStep(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	p.expect(p.getInEnglish("chi", "/procedures/permit"), http.StatusOK,
 		">time limit 1 working day<", ">budget 15 h<",
@@ -141,7 +141,7 @@ func TestTimeBudgetReadsSameOnEveryPage(t *testing.T) {
 	p.expect(p.getInEnglish("chi", "/officers/chi"), http.StatusOK, ">budget 15 h<", "«Budget» is")
 }
 
-func TestMapLaneNamesUnitAsMeetingPageDoes(t *testing.T) {
+func TestProcedureDiagramLaneShowsRoleAndUnitName(t *testing.T) {
 	page := newQueuedWard(t).getInEnglish("chi", "/procedures/permit")
 	if !regexp.MustCompile(`>Signatory</text>\s*<text[^>]*>Leaders</text>`).MatchString(page.text) {
 		t.Error("the lane of the signatory does not name the unit Leaders")

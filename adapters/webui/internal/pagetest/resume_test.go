@@ -123,7 +123,7 @@ func TestEveryFormIsRestoredAfterSessionExpires(t *testing.T) {
 
 // A form that is sent after the session has expired is saved only if the browser has an officer's cookie. The number of
 // saved forms per officer is limited.
-func TestAStrangerCannotHaveAFormSaved(t *testing.T) {
+func TestSignedOutFormIsSavedOnlyWithGenuineCookieAndUpToPerUserLimit(t *testing.T) {
 	act := newFixture(t)
 	isSaved := func(cookies ...*http.Cookie) bool {
 		return act.sendSignedOut(act.upload("/reception", url.Values{"procedure": {"permit"}}, scan()), cookies...) != "/resume/lost"
@@ -141,7 +141,7 @@ func TestAStrangerCannotHaveAFormSaved(t *testing.T) {
 	act.expect(act.get("an", "/resume/lost"), http.StatusUnprocessableEntity, "không còn được giữ")
 }
 
-func TestTheTextOfAFormIsBounded(t *testing.T) {
+func TestReceptionFormRejectsOversizedTextField(t *testing.T) {
 	act := newFixture(t)
 	form := url.Values{"procedure": {"permit"}, "value.owner": {strings.Repeat("a", 1<<20)}}
 	act.expect(act.post("an", "/reception", form), http.StatusUnprocessableEntity, "quá lớn")

@@ -125,7 +125,7 @@ func TestSetupCreatesWardThatRunsEveryShippedProcedure(t *testing.T) {
 }
 
 // The list has the usual titles, abbreviations and slips of the pen. No row is typed again.
-func TestAStaffListIsCorrectedInPlace(t *testing.T) {
+func TestSetupPageLetsUserFixPastedStaffListWithoutRetypingRows(t *testing.T) {
 	act, address := newSetup(t)
 	b, site := act.browse(new(string))
 	b.Scripts(false)
@@ -170,7 +170,7 @@ Bùi Văn Sơn	Địa chính	Chuyên viên`)
 }
 
 // No post names the chair, so the ward must say who it is. An administrator can change the answer later.
-func TestSetupAsksForChairIfNoPostNamesOne(t *testing.T) {
+func TestSetupRequiresChoosingWardChairIfNoJobTitleIdentifiesOne(t *testing.T) {
 	act, address := newSetup(t)
 	page := act.post("", address, url.Values{"ward": {"Xã A"}, "pasted": {"Lê Thu Hà\tMột cửa\nĐỗ Thị My\tLãnh đạo\tChủ tịch HĐND"}})
 	page = act.post("", address, filledIn(page, url.Values{"administrator": {"halt"}, "finish": {"1"}}))
@@ -204,7 +204,7 @@ func TestSetupWarnsOnceIfOnePersonSubmitsAndSigns(t *testing.T) {
 	act.expect(act.post("xa-a:halt", "/admin/invitation", nil), http.StatusOK, "Đỗ Thị My")
 }
 
-func TestTheSetupNeedsItsLink(t *testing.T) {
+func TestSetupPageRejectsRequestsWithoutValidLinkToken(t *testing.T) {
 	act, address := newSetup(t)
 	for _, wrong := range []string{"/setup", "/setup?link=", address + "A"} {
 		act.expect(act.get("", wrong), http.StatusUnauthorized)
@@ -242,7 +242,7 @@ func (act *fixture) expectOutsideAnswers() {
 	act.check(err)
 }
 
-func TestAPastedStaffListGivesABoundedPage(t *testing.T) {
+func TestSetupPageTruncatesLongCellsAndErrorListsOfPastedStaffList(t *testing.T) {
 	act, address := newSetup(t)
 	pasted := "Lê An\tPhòng " + strings.Repeat("x", 50_000) + "\n" +
 		strings.Repeat("Lê Hà\t\tVăn thư\n", 151) + strings.Repeat("?\n", 130)

@@ -38,7 +38,7 @@ states:
   stopped: {title: Đã thôi | Stopped, outcome: cancelled}
 `
 
-func TestTheSlipOfAChildHasTheApplicantsNumber(t *testing.T) {
+func TestPrintedSlipOfChildCaseShowsParentCaseNumber(t *testing.T) {
 	texts := map[string]string{"survey": surveyOfSite, "permit": strings.NewReplacer(
 		"starts: [sign]", "starts: [examine]",
 		"      measure:", "      consult: {title: Hỏi | Consult, to: consult}\n      measure:",

@@ -92,7 +92,7 @@ func (act *fixture) receiptCode(number string) string {
 	return slip.Code
 }
 
-func TestAnInternalServerPrintsNoAddress(t *testing.T) {
+func TestReceiptOmitsLookupURLAndQRCodeWhenServerIsNotPublic(t *testing.T) {
 	p, _ := newAdministered(t)
 	const warning = "chưa tra cứu được từ nhà"
 	if page := p.get("khoa", "/admin"); strings.Contains(page.text, warning) {
@@ -142,7 +142,7 @@ func TestReceiptShowsFieldValuesAndDeskDetails(t *testing.T) {
 	p.expect(p.get("an", "/cases/"+opened.Number+"/receipt"), http.StatusOK, "<dt>Số tầng:</dt><dd>3</dd>", "Điện thoại: 0900 000 100", "motcua@xa.example")
 }
 
-func TestTheReceiptOfAConfidentialCaseIsHidden(t *testing.T) {
+func TestReceiptOfConfidentialCaseIsNotFoundForUninvolvedOfficer(t *testing.T) {
 	p := newFixtureWith(t, strings.Replace(permitWithReceipt, "\nroles:", "\nconfidential: true\nroles:", 1))
 	p.expect(p.get("chi", "/cases/"+p.fileCase("Đỗ Minh")+"/receipt"), http.StatusNotFound)
 }

@@ -80,7 +80,7 @@ func TestRunMeasuresEngineCeilingAndTimersForEachStore(t *testing.T) {
 }
 
 // The cloned cases of a storm are valid: each fires once, and they pass an audit.
-func TestClonedCasesFireOnceAndPassAudit(t *testing.T) {
+func TestClonedBenchmarkCasesFireTheirTimerOnceAndPassAudit(t *testing.T) {
 	p, err := openDatabase(t.Context(), "sqlite", tiny)
 	if err != nil {
 		t.Fatal(err)

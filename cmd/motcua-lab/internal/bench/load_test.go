@@ -32,7 +32,7 @@ func TestRunLoadMeasuresTheSteadyRate(t *testing.T) {
 
 // Of 1,000 transitions, 800 were measured in one second. All summaries took 0.75 seconds, of which those 800 are
 // charged 0.6. The rate is therefore 800 in 1.6 seconds.
-func TestRateIncludesTimeSpentOnSummaries(t *testing.T) {
+func TestTransitionRateIncludesTimeSpentUpdatingCaseSummaries(t *testing.T) {
 	round := sample{measured: 800, total: 1000, duration: time.Second, catchUp: 750 * time.Millisecond}
 	if got := round.rate(); got != 500 {
 		t.Errorf("%v moves a second, want 500", got)

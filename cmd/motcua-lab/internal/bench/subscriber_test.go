@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestSubscriberIsMeasured(t *testing.T) {
+func TestBenchmarkReportsEventSubscriberOverheadAndLatency(t *testing.T) {
 	last, all := 0, 0
 	r, err := Run(t.Context(), Options{
 		Stores: []string{"sqlite"}, Subscriber: true, Callers: []int{4}, Time: 50 * time.Millisecond, Rounds: 1,

@@ -11,7 +11,7 @@ import (
 )
 
 // Each case has had an opinion from the police, and is then left with Binh until it is overdue.
-func TestFollowUpsSendNoMoreStatementsForMoreCases(t *testing.T) {
+func TestFollowUpListQueryCountDoesNotGrowWithNumberOfCases(t *testing.T) {
 	statements := func(cases int) []string {
 		ctx := t.Context()
 		db := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))

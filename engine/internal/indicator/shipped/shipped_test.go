@@ -31,7 +31,7 @@ func TestEveryShippedIndicatorSetIsValid(t *testing.T) {
 
 // All 25 manifestations of the directive are listed. Each one that is measured fully has an
 // indicator, and only those with an official number are marked official.
-func TestManifestationsMatchOfficialDirective(t *testing.T) {
+func TestDefaultIndicatorSetListsAll25MisconductTypesOfOfficialDirective(t *testing.T) {
 	f, err := shipped.IndicatorSet("")
 	if err != nil {
 		t.Fatal(err)

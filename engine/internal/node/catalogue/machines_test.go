@@ -24,7 +24,7 @@ func (s *interruptedDefinitions) ListDefinitions(ctx context.Context, after int)
 
 // The cache is cleared when the database is rolled back. A version that was read before the rollback must not enter the
 // cache afterwards.
-func TestAVersionThatIsLostDuringAReadIsNotCached(t *testing.T) {
+func TestProcedureVersionReadBeforeCacheClearIsNotCached(t *testing.T) {
 	stored := &interruptedDefinitions{Definitions: memory.New(memory.Config{})}
 	putVersion(t, stored, extract)
 	machines := New(stored)
@@ -43,7 +43,7 @@ func TestAVersionThatIsLostDuringAReadIsNotCached(t *testing.T) {
 	}
 }
 
-func TestOnlyAPublishedVersionMayCopyTheLimitOfATimer(t *testing.T) {
+func TestTimeLimitCopiedFromTimerIsAcceptedOnlyInAlreadyPublishedProcedure(t *testing.T) {
 	file := source.File{Name: "old.yaml", Text: []byte(`language: 1
 procedure: old
 version: 1
@@ -78,7 +78,7 @@ states:
 
 // The stored hashes are wrong, which only compiling can detect. So an error about a readable file shows that a call has
 // compiled it.
-func TestASummaryNeedsAReadableFileButDoesNotCompileIt(t *testing.T) {
+func TestProcedureSummaryNeedsParsableFileButDoesNotCompileIt(t *testing.T) {
 	for file, want := range map[string]error{
 		extract: nil,
 		"[":     store.ErrCorrupt,
@@ -103,7 +103,7 @@ func TestASummaryNeedsAReadableFileButDoesNotCompileIt(t *testing.T) {
 	}
 }
 
-func TestASummaryKeepsNothingCompiled(t *testing.T) {
+func TestProcedureSummaryLeavesNoCompiledProcedureInCache(t *testing.T) {
 	stored := memory.New(memory.Config{})
 	putVersion(t, stored, extract)
 	machines := New(stored)

@@ -141,7 +141,7 @@ func excuse(c *City, district, id, head string) {
 	Must(c.T, ErrOf(c.InDistrict(district).Do(c.T.Context(), id, ruling)))
 }
 
-func TestRequestEntryRenewsSummaryOfEndedParent(t *testing.T) {
+func TestExcusingDelayInChildCaseUpdatesSummaryOfEndedParent(t *testing.T) {
 	c := newCity(t, inMemory(), askingItself)
 	lateWithLateRequest(c, "ward", "chi")
 	permits := store.TotalKey{Month: "2026-03-09", Procedure: "permit"}
@@ -159,7 +159,7 @@ func TestRequestEntryRenewsSummaryOfEndedParent(t *testing.T) {
 	}
 }
 
-func TestAuditCountsBreakdownsWhoseRequestIsUnavailable(t *testing.T) {
+func TestAuditCountsDelayBreakdownsItCannotRecomputeWithoutChildCasesDistrict(t *testing.T) {
 	c := newCity(t, inMemory(), Ward)
 	_, request := lateWithLateRequest(c, "police", "dung")
 	excuse(c, "police", request, "dung")
@@ -188,7 +188,7 @@ func TestAuditCountsBreakdownsWhoseRequestIsUnavailable(t *testing.T) {
 	}
 }
 
-func TestARequestInAnotherDistrictExcusesOnlyWhatDependsOnIt(t *testing.T) {
+func TestSingleDistrictAuditSkipsOnlyFiguresThatDependOnChildCaseElsewhere(t *testing.T) {
 	c := newCity(t, inMemory(), Ward)
 	parent, request := lateWithLateRequest(c, "police", "dung")
 	excuse(c, "police", request, "dung")
@@ -377,7 +377,7 @@ func TestAConfidentialCaseIsInNoFigure(t *testing.T) {
 	}
 }
 
-func TestAUnitIsNotLateForItsNamesakeInAnotherDistrict(t *testing.T) {
+func TestLateCaseIsNotAttributedToUnitWithSameIDInAnotherDistrict(t *testing.T) {
 	c := newCity(t, inMemory(), Replaced(Ward, "units:\n", "units:\n  hq: {title: Hall, officers: {hoa: [desk]}}\n"))
 	lateWithLateRequest(c, "police", "dung")
 
