@@ -230,17 +230,17 @@ func (p pairing) propose(hasRival bool) {
 
 	switch {
 	case !p.hasSameLevel:
-		t.amendsQuestion = i18n.T("«%s» is already published for another level of government. Is this a new procedure? If it amends the published one, specify the level when you import it.", title)
+		t.amendsQuestion = i18n.T("«%s» is already published for another level of government. Is the imported procedure a new one? If it amends the published procedure, import it again and choose that procedure's level.", title)
 	case hasRival:
-		t.amendsQuestion = i18n.T("Several published procedures have this code or a similar title, such as «%s». Is this a new procedure? If it amends one, give it that title.", title)
+		t.amendsQuestion = i18n.T("Several published procedures have this code or a similar title, such as «%s». Is the imported procedure a new one? If it amends a published procedure, give it exactly the same title.", title)
 	case p.hasOtherCode:
-		t.amendsQuestion = i18n.T("«%s» is published with the code %s. Is this a new procedure? If it amends that one, give it that code.", title, p.procedure.Code)
+		t.amendsQuestion = i18n.T("«%s» is already published, with the code %s. Is the imported procedure a new one? If it amends the published procedure, give it the same code.", title, p.procedure.Code)
 	case p.hasSameCode:
 		t.amends = p.procedure
-		t.amendsQuestion = i18n.T("This code belongs to «%s», but the title differs. Does this procedure replace that one? If not, correct the code.", title)
+		t.amendsQuestion = i18n.T("This code belongs to the published procedure «%s», but the imported procedure has a different title. Does it replace the published procedure? If not, correct the code.", title)
 	default:
 		t.amends = p.procedure
-		t.amendsQuestion = i18n.T("The title resembles «%s», but no code confirms the match. Does this procedure replace that one? If not, give it a code or a title of its own.", title)
+		t.amendsQuestion = i18n.T("The imported procedure's title resembles «%s», but no code confirms the match. Does the imported procedure replace the published one? If not, give it a code or a title of its own.", title)
 	}
 }
 

@@ -340,7 +340,7 @@ func (p *outline) checkFits() error {
 
 	for _, s := range p.states {
 		if s.waitsFor() == forDate && s.within == "" {
-			return i18n.NewError("the row «%s» waits for a date, but does not say how long; write the duration in the time column", s.row().excerpt())
+			return i18n.NewError("the row «%s» describes a waiting period, but does not say how long it lasts; write the duration in the time column", s.row().excerpt())
 		}
 		for _, alternative := range s.rows[1:] {
 			// A step and its alternatives form one state, which can have only one role. An alternative that names

@@ -122,9 +122,9 @@ func columnQuestion(heading *entry) i18n.Text {
 	if classes := heading.classes(); len(classes) > 0 {
 		title := shorten(heading.columnTitle(classes[0]), 120)
 		if title == "" { // the heading of the previous column may span both columns
-			return i18n.T("There is a second column of times, without a title. Does it give the limits for a class of communes?")
+			return i18n.T("The table has a second column of time limits, without a heading. Do these limits apply to a particular class of communes?")
 		}
-		return i18n.T("There is a second column of times, «%s». Does it give the limits for a class of communes?", title)
+		return i18n.T("The table has a second column of time limits, «%s». Do these limits apply to a particular class of communes?", title)
 	}
 
 	// Ask if the default limits do not come from the first column whose heading mentions time. The user may have chosen
@@ -134,9 +134,9 @@ func columnQuestion(heading *entry) i18n.Text {
 	if first >= 0 && first < slices.Index(heading.columns.Cells, MeansTime) {
 		taken := shorten(heading.columnTitle(ordinary), 120)
 		if taken == "" {
-			return i18n.T("There are two columns of times. Does the second apply instead of the first?")
+			return i18n.T("The table has two columns of time limits. Should the second column be used instead of the first?")
 		}
-		return i18n.T("There are two columns of times. Does «%s» apply instead of «%s»?", taken, shorten(heading.cell(first), 120))
+		return i18n.T("The table has two columns of time limits. Should the column «%s» be used instead of «%s»?", taken, shorten(heading.cell(first), 120))
 	}
 	return i18n.Text{}
 }
@@ -199,7 +199,7 @@ func (c *checker) checkCutRows() {
 		// Skip the notes between steps, because checkNote asks about them.
 		mayBeRest := e.Kind == KindStep || (e.Kind == KindNote && i > last)
 		if mayBeRest && above != nil && above.isWork() && continuesStep(e, above) {
-			text := i18n.T("«%s» seems to be the rest of the row above. Is it a row of its own?", e.excerpt())
+			text := i18n.T("«%s» seems to continue the row above. Is it really a separate row?", e.excerpt())
 			c.ask(QuestionRow, e, e.duty, text)
 		}
 		above = e
@@ -263,7 +263,7 @@ func (c *checker) isUnnamedOutsider(step *entry) bool {
 // limits of the step.
 func (c *checker) checkStep(step *entry) {
 	if step.duty == "" && step.time() == "" {
-		c.ask(QuestionRow, step, step.actor, i18n.T("The row of «%s» has neither a duty nor a time. Is it a step?", step.excerpt()))
+		c.ask(QuestionRow, step, step.actor, i18n.T("The row «%s» has neither a duty nor a time limit. Is it a step?", step.excerpt()))
 	}
 	c.checkTimes(step)
 }
@@ -310,7 +310,7 @@ func (c *checker) checkWait(wait *entry, below []*entry) {
 	case wait.Owner == forDate && !wait.isPosting():
 		c.ask(QuestionWait, wait, forDate+wait.duty, i18n.T("«%s» was read as a waiting period, but is not the posting of a public notice. Must the case wait for the whole period, in addition to the total time limit?", wait.excerpt()))
 	case wait.Owner == forApplicant && !endsAtDesk:
-		c.ask(QuestionWait, wait, forApplicant+wait.duty, i18n.T("The step after «%s» is not at the one-stop desk. Does the case wait for the applicant there?", wait.excerpt()))
+		c.ask(QuestionWait, wait, forApplicant+wait.duty, i18n.T("«%s» was read as a wait for the applicant, but the next step is not at the one-stop desk. Does the case really wait for the applicant at this point?", wait.excerpt()))
 	}
 }
 
@@ -378,7 +378,7 @@ func (c *checker) checkDecision() {
 		text := i18n.T("Is the final result signed in the step «%s»? No result can be issued before that step.", marked.excerpt())
 		c.ask(QuestionDecides, marked, words, text)
 	case early != nil:
-		text := i18n.T("The step «%s» stands before the deciding step «%s». If it hands over the result, move its row down. Is the order right?", early.excerpt(), marked.excerpt())
+		text := i18n.T("The step «%s» comes before the deciding step «%s». Is this order right? If the earlier step hands over the result, move its row below the deciding step.", early.excerpt(), marked.excerpt())
 		c.ask(QuestionDecides, marked, words+" after "+i18n.Fold(early.duty), text)
 	}
 }

@@ -272,7 +272,7 @@ func (p *rowParser) checkOwner(kind Kind, owner string) {
 	case kind == KindWait && !isOfWait:
 		p.refuse("owner", i18n.T("a case can wait only for the applicant or for a date, not for «%s»", p.excerpt("owner")))
 	case !isRole(owner) && (needsRole || !isOfWait):
-		p.refuse("owner", i18n.T("«%s» is not a role; write one_stop, officer, head, signer or clerk, or one with its division, such as officer@kinh_te", p.excerpt("owner")))
+		p.refuse("owner", i18n.T("«%s» is not a role; write one_stop, officer, head, signer or clerk, optionally followed by a division, as in officer@kinh_te", p.excerpt("owner")))
 	}
 }
 

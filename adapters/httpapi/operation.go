@@ -149,7 +149,7 @@ var operations = []operation{
 	},
 	{
 		"applicant-offers", http.MethodGet, "/applicant/districts/{district}/offers", portals, handle((*call).listOffers),
-		i18n.T("List what a district offers to applicants, with documents, fees and times"),
+		i18n.T("List the procedures that a district offers to applicants, with their documents, fees and time limits"),
 	},
 	{
 		"applicant-offer", http.MethodGet, "/applicant/districts/{district}/offers/{procedure}", portals,
@@ -236,7 +236,7 @@ var operations = []operation{
 	},
 	{
 		"webhook-change", http.MethodPost, "/webhooks/{webhook}/change", auth.OpWebhookChange, handle((*call).changeWebhook),
-		i18n.T("Change a webhook's address or secret, or take it over"),
+		i18n.T("Change a webhook's address or secret, or take over a webhook from another administrator"),
 	},
 	{
 		"webhook-remove", http.MethodDelete, "/webhooks/{webhook}", auth.OpWebhookChange, handle((*call).removeWebhook),

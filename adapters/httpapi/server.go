@@ -178,7 +178,7 @@ func (s *server) parseAddresses() error {
 	for i, address := range s.Origins {
 		origin, ok := ParseOrigin(address)
 		if !ok {
-			return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("each of Origins must look like https://host")}
+			return &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("each entry in Origins must look like https://host")}
 		}
 		s.Origins[i] = origin
 	}

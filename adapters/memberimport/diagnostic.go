@@ -86,7 +86,7 @@ func (r Remarks) texts() (texts []i18n.Text) {
 		texts = append(texts, i18n.Join([]i18n.Text{each.text(), each.message}, ": "))
 	}
 	if r.isOverfull() {
-		texts = append(texts, i18n.T("there are more; only %d are listed", maxRemarks))
+		texts = append(texts, i18n.T("the list is incomplete; only the first %d items are shown", maxRemarks))
 	}
 	return texts
 }

@@ -132,7 +132,7 @@ func (l Loader) readDistricts(ctx context.Context) (signin.Officers, error) {
 		return nil, err
 	}
 	if len(probe.AsOf.Missing) > 0 {
-		return nil, errs.New(errs.ErrUnavailable, "some districts do not answer; load the workbook when they are back")
+		return nil, errs.New(errs.ErrUnavailable, "the data of some districts cannot be read right now; load the workbook again later")
 	}
 
 	all := maps.Clone(current)

@@ -250,7 +250,7 @@ func (p *plan) checkIsNew(m *member) {
 		case key != "" && key == codeKey(m.file.Code):
 			p.diagnostics.add(m.row.place, "the code «%s» belongs to a district outside this province; correct it", m.file.Code)
 		case id == m.id || isNamesake:
-			p.diagnostics.add(m.row.place, "«%v» exists already, but not with this code; correct the code here or in that district", other.Title)
+			p.diagnostics.add(m.row.place, "the district «%v» already exists, but does not have this code; correct the code in the workbook or in that district", other.Title)
 		}
 	}
 

@@ -31,7 +31,7 @@ func (p *plan) addAllStaff() {
 			continue
 		}
 		if m.isNew && m.isDepartment && m.staff == nil {
-			p.diagnostics.add(m.row.place, "this department has no staff rows, from which its units are created; add at least one row to the staff sheet")
+			p.diagnostics.add(m.row.place, "this department has no rows in the staff sheet, so its units cannot be created; add at least one staff row for the department")
 		}
 
 		m.posts = map[string]row{}
@@ -152,7 +152,7 @@ func (p *plan) keepStaff(m *member) {
 	listed := map[string]organisation.Person{}
 	for _, r := range m.staff {
 		if !m.hasPost(r) {
-			p.notes.add(r.place, "the row was left out, because «%v» has staff already; its administrator can make this change", m.file.Title)
+			p.notes.add(r.place, "the row was not loaded, because «%v» already has staff; ask that district's administrator to make the change", m.file.Title)
 			continue
 		}
 		login := r.cell(loginColumn)

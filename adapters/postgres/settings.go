@@ -130,11 +130,11 @@ func isTrueIfCitus(value string, all facts) bool { return value == "true" || all
 var rules = []rule{
 	{
 		name: "server_version_num", wanted: "150000", ok: integer(func(n int64) bool { return n >= 150000 }),
-		why: i18n.T("older versions are not tested"),
+		why: i18n.T("motcua is not tested with older versions of PostgreSQL"),
 	},
 	{
 		name: "server_version_num", wanted: "15 … 18", warn: true, ok: integer(func(n int64) bool { return n < 190000 }),
-		why: i18n.T("this newer version is not tested"),
+		why: i18n.T("motcua is not tested with this newer version of PostgreSQL"),
 	},
 	{
 		name: "fsync", wanted: "on", ok: equals("on"),
@@ -226,7 +226,7 @@ var rules = []rule{
 	},
 	{
 		name: "planner settings of a role", wanted: "none", warn: true, ok: equals("none"),
-		why: i18n.T("only the commit function should change planner settings; set on a role, they slow down reports"),
+		why: i18n.T("planner settings on a role slow down reports; only motcua's commit function should change these settings"),
 	},
 	{
 		name: "settings of motcua.cases", warn: true, ok: equals(casesSettings), wanted: casesSettings,
@@ -238,7 +238,7 @@ var rules = []rule{
 	},
 	{
 		name: "settings of motcua.district", warn: true, ok: equals(districtSettings), wanted: districtSettings,
-		why: i18n.T("every commit updates a row of this table"),
+		why: i18n.T("every commit updates a row of this table, so the table needs these storage settings"),
 	},
 }
 

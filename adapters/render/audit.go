@@ -102,7 +102,7 @@ func (p *Printer) auditDates(audit *auditview.Audit) {
 	checkpointed := view.FormatTime(audit.Checkpointed, audit.Zone)
 	p.Line("%s", p.Tr("Figures are as of %s. The database is dated %s, and the newest checkpoint was received on %s.", asOf, dated, checkpointed))
 	if len(audit.Figures) > 1 && audit.Checkpointed.After(audit.Dated) {
-		p.Line("%s", p.Tr("A newer checkpoint advances the as-of time only for its own district."))
+		p.Line("%s", p.Tr("Each checkpoint moves the date of the figures forward only for its own district, not for the other districts."))
 	}
 }
 

@@ -26,7 +26,7 @@ func coverageText(coverage admin.Coverage, lang i18n.Lang) string {
 		p.Line("%s", p.vacancyLine(vacancy))
 	}
 	if len(coverage.Vacancies) > 0 {
-		p.Line("  %s", p.Tr("A role is not filled by an officer who is on leave without a substitute, or who would have to approve their own work."))
+		p.Line("  %s", p.Tr("An officer does not count towards filling a role if they are on leave without a substitute, or would have to approve their own work."))
 	}
 	for _, class := range slices.Sorted(maps.Keys(coverage.Classes)) {
 		p.Line("%s: %s", p.Tr("Class «%s»", class), places(coverage.Classes[class]))

@@ -140,7 +140,7 @@ func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 	for _, role := range effect.Unbound {
 		if role.IsOffice {
 			lines = append(lines,
-				p.Tr("The office «%s» (%s) is not bound to a unit, so the desk will record its answers.", role.Title, role.Role))
+				p.Tr("The office «%s» (%s) is not bound to a unit, so the desk will record that office's answers.", role.Title, role.Role))
 		}
 	}
 	return append(lines, p.openCaseLines(effect)...)

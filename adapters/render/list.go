@@ -103,7 +103,7 @@ func (p *Printer) whyCell(c *view.ListedCase) string {
 		parts = append(parts, p.Tr("a correction needs confirmation"))
 	}
 	if c.Asked && !slices.ContainsFunc(c.Prompts, func(x view.Prompt) bool { return x.Kind == journal.Asked }) {
-		parts = append(parts, p.Tr("a leader has asked for a new explanation"))
+		parts = append(parts, p.Tr("a head has asked for a new explanation"))
 	}
 	for _, x := range c.Prompts {
 		parts = append(parts, x.Message)

@@ -392,7 +392,7 @@ func (s *mapSubject) stepNote(step procedure.Step) string {
 	case step.WaitsFor != "": // it waits for a child case, or for an agency that the procedure does not name
 		return s.tr("Waits for another office")
 	case step.Name == s.proc.Definition.Decides:
-		return s.tr("The case is decided here")
+		return s.tr("This step decides the case")
 	case len(step.Opens) > 0: // child cases, such as requests for opinions; "may" because each can have a condition
 		return s.tr("May send a request to %d {office|offices}", len(step.Opens))
 	}

@@ -47,12 +47,12 @@ func webhooksText(list webhook.Webhooks, lang i18n.Lang) string {
 // failed post.
 func (p *Printer) writeWebhookProblems(hook *webhook.Webhook) {
 	if rejection := hook.Rejection; rejection != nil {
-		p.Line("%s", p.Tr("the receiver of webhook %s has rejected events since %s; they are sent again only if you retry them: %s",
+		p.Line("%s", p.Tr("the receiver of webhook %s has been rejecting events since %s; rejected events are sent again only if you retry them: %s",
 			hook.ID, view.FormatTime(rejection.Since, hook.Zone), rejection.Error))
 	}
 
 	if hook.IsSuspended {
-		p.Line("%s", p.Tr("webhook %s is suspended, because the person who added or changed it is no longer an administrator; change the webhook to take it over, and create a new secret", hook.ID))
+		p.Line("%s", p.Tr("webhook %s is suspended, because the person who added or changed it is no longer an administrator; to resume it under your own name, change the webhook and create a new secret", hook.ID))
 	} else if failure := hook.Failure; failure != nil {
 		p.Line("%s", p.Tr("webhook %s has been unable to deliver a case's events since %s; next attempt at %s; last error: %s",
 			hook.ID, view.FormatTime(failure.Since, hook.Zone), view.FormatTime(failure.NextTry, hook.Zone), failure.Error))

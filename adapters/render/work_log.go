@@ -53,7 +53,7 @@ func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 	p.Line("%s", p.Tr("Currently assigned: %d pending, %d overdue", log.Pending, log.ResultOverdue))
 	p.Line("%s", p.Tr("Cases sent back: %d; overrun in the cases counted in this period: %s",
 		log.Returns, FormatOverrun(log.OverrunSeconds, p.Lang)))
-	p.Line("%s", p.Tr("A step that the officer did not finish is listed in the period in which they last held it."))
+	p.Line("%s", p.Tr("A step that the officer did not finish is listed in the period in which the officer last held the case."))
 }
 
 // writeWorkTotals writes the totals of a work log, the list of what one officer did in a period. It counts the pieces
@@ -74,7 +74,7 @@ func (p *Printer) writeWorkTotals(log *report.WorkLog) {
 		log.InTime, countOver(log.WorkTotals), log.NoDue, ofSteps))
 	if ofSteps != ofCases {
 		p.Line("%s", p.Tr("%s is the overrun of the steps below. Each step counts in the period in which the officer last held it.", ofSteps))
-		p.Line("%s", p.Tr("%s is the overview's figure. There, a whole case counts in the period in which it first became late, or otherwise was resolved.",
+		p.Line("%s", p.Tr("%s is the overrun that the overview shows. The overview counts a whole case in the period in which the case first became late or, if it was never late, in the period in which it was resolved.",
 			ofCases))
 	}
 }

@@ -65,10 +65,10 @@ func auditReplayCmd(app *app) *cobra.Command {
 
 	flags := app.Flags(cmd)
 	flags.Add(&replay.showsDetails, "--details", "List every district, and every item that needs an explanation")
-	flags.Add((*string)(&replay.period), "--period PERIOD", "Count kept original due dates and findings for the cases received in this period, such as 2026-03 or 2026-Q1")
+	flags.Add((*string)(&replay.period), "--period PERIOD", "For the cases received in this period, such as 2026-03 or 2026-Q1, count the findings and how many cases met their original due date")
 	flags.Add(&replay.checkpointFolder, "--checkpoints FOLDER", "Compare the database with the checkpoints in this folder")
 	flags.Add(&replay.until, "--until TIME", "Ignore checkpoints received after this time, such as those that are newer than the audited backup")
-	flags.Add(&replay.accepted, "--accept CODE", "Accept the database restore with this code, although it lost checkpointed entries")
+	flags.Add(&replay.accepted, "--accept CODE", "Accept the database restore that has this code, although the restore lost entries that a checkpoint covers")
 	flags.Add(&replay.calendar, "--calendar NAME", "Compare the districts' calendars with this built-in calendar or file")
 	flags.Add(&replay.ref, "--case CASE", "Replay only this case; to compare one case with a checkpoint, use audit prove")
 	return cmd
@@ -164,7 +164,7 @@ func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error 
 	// Say so if no checkpoint was usable. The auditor would otherwise believe that the database had been verified
 	// against the checkpoints.
 	if hasCheckpoints && isConsistent && result.Checkpoints == nil {
-		fmt.Fprintln(r.Err, r.Tr("No checkpoint could be checked: they were received after --until, or a database restore invalidated them."))
+		fmt.Fprintln(r.Err, r.Tr("No checkpoint could be checked: each was either received after the time given with --until, or invalidated by a database restore."))
 	}
 
 	var shown any = render.AuditSummary{Audit: result, DetailsOption: "--details"}

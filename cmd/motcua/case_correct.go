@@ -44,7 +44,7 @@ func caseVoidCmd(app *app) *cobra.Command {
 		Short:   app.Tr("Ask to void a case that was entered by mistake or twice"),
 		Example: `  motcua case void 0002 --as diep --duplicate-of 0001 --reason ` + app.Tr("\"Entered twice\""),
 	})
-	app.Flags(cmd).Add(flags.setter(engine.KeyDuplicateOf), "--duplicate-of CASE", "Name the case that CASE duplicates")
+	app.Flags(cmd).Add(flags.setter(engine.KeyDuplicateOf), "--duplicate-of CASE", "If CASE was entered twice, name the other case, which is kept")
 	return cmd
 }
 

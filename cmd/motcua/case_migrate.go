@@ -51,7 +51,7 @@ func caseMigrateCmd(app *app) *cobra.Command {
 	flags.Require(&from, "--from VERSION", "Migrate the open cases of this version")
 	flags.Require(&to, "--to VERSION", "Migrate the cases to this version, which must be in force")
 	flags.Require(&migration.Reason, "--reason TEXT", "Record this reason in each case")
-	flags.Add(&migration.States, "--state OLD=NEW", "Map the state OLD to the state NEW of the new version; an empty NEW waives a step that a case has not reached")
+	flags.Add(&migration.States, "--state OLD=NEW", "Map the state OLD of the old version to the state NEW of the new version; leave NEW empty to waive the step OLD for cases that have not reached it")
 	flags.Add(&apply, "--apply", "Record the migration; without this flag, nothing changes")
 	flags.Add(&district, "--district DISTRICT", "Migrate only in this district (default: all)")
 	flags.Add(&migration.By, "--as OFFICER", "Record this administrator as the author; with several districts, write DISTRICT:ID, such as tinh:lan (default: the operator)")

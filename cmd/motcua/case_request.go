@@ -32,8 +32,8 @@ func caseRequestCmd(app *app) *cobra.Command {
 	flags.addReason(app, cmd)
 	add := app.Flags(cmd)
 	add.Add(&flags.due, "--due DATE", "Extend the open request to this date, or set the due date of a new request for a unit's opinion")
-	add.Add(flags.setter(engine.KeyUnit), "--unit UNIT", "Send the request to this unit, if its role is bound to several units")
-	add.Add(&flags.recalls, "--recall", "Recall the request, if it is optional for the case")
+	add.Add(flags.setter(engine.KeyUnit), "--unit UNIT", "Send the request to this unit, if the role that answers the request is bound to several units")
+	add.Add(&flags.recalls, "--recall", "Recall the request; only a request that the case does not require can be recalled")
 	// Each flag selects a different action: --due extends a request or asks a unit for its opinion, --unit sends a
 	// request that the procedure declares, and --recall recalls a request.
 	cmd.MarkFlagsMutuallyExclusive("due", "unit", "recall")

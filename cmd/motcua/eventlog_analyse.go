@@ -48,7 +48,7 @@ func logAnalyseCmd(app *app) *cobra.Command {
 	flags.Add(&analyse.UnitNames, "--unit KEY", "Read units from this attribute, or by this rule of the mapping file (repeatable)")
 	flags.Add(&analyse.ActorKey, "--actor KEY", "Also measure handovers between people, reading each person from this attribute")
 	flags.Add(&analyse.ActivityKey, "--activity KEY", "Read activities from this attribute (default: concept:name)")
-	flags.Add(&analyse.Repeats, "--lifecycle VALUE", "Count repeated activities only for this lifecycle transition")
+	flags.Add(&analyse.Repeats, "--lifecycle VALUE", "When counting repeated activities, count only events with this lifecycle:transition value")
 	flags.Choice(&analyse.missing, "--missing skip|break|own", "Choose how to treat events without a unit: skip them, break the sequence there, or count them as their own unit")
 	flags.Choice(&analyse.order, "--order file|time", "Order events as in the file, or by time")
 	flags.Add(&analyse.calendar, "--calendar NAME|FILE", "Count working time by this calendar (default: the calendar in the mapping file, or weekdays)")
@@ -67,7 +67,7 @@ func logAnalyseCmd(app *app) *cobra.Command {
 	flags.Add(&analyse.mapFile, "--map FILE", "Read further options from this mapping file")
 	flags.Add(&analyse.casesFile, "--cases FILE", "Write a CSV file with one row for each case and each --unit")
 	flags.Add(&analyse.findingsFile, "--findings FILE", "Write findings to FILE as JSON lines")
-	flags.Add(&analyse.indicators, "--indicators NAME|FILE", "Use this indicator set for --findings")
+	flags.Add(&analyse.indicators, "--indicators NAME|FILE", "Detect the findings for --findings with this set of indicators")
 	return cmd
 }
 

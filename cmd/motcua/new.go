@@ -52,7 +52,7 @@ func calendarNewCmd(app *app) *cobra.Command {
 			// The rest of the file is a fixed template, so an error can only come from the zone or the year.
 			text, err := procedures.ZonedCalendarSkeleton(name, app.Lang, firstYear, zone)
 			if err != nil {
-				return nil, "", cli.BadInput("there is no time zone %q in %d; use an IANA name, such as Europe/London", zone, firstYear)
+				return nil, "", cli.BadInput("cannot create a calendar for the time zone %q and the year %d; check the year, and use an IANA zone name, such as Europe/London", zone, firstYear)
 			}
 			return text, next, nil
 		}
@@ -66,7 +66,7 @@ func calendarNewCmd(app *app) *cobra.Command {
 	}
 
 	cmd := app.newFileCommand(app.Tr("Create NAME.yaml with a starter working calendar"), skeleton)
-	app.Flags(cmd).Add(&firstYear, "--from YEAR", "Start with this year; the calendar covers two years, or ten with --zone")
+	app.Flags(cmd).Add(&firstYear, "--from YEAR", "Start the calendar in this year; it covers two years, or ten with --zone")
 	app.Flags(cmd).Add(&zone, "--zone ZONE", "Use this time zone, such as Europe/London, and leave out the holidays of Viet Nam")
 	return cmd
 }

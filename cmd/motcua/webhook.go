@@ -56,7 +56,7 @@ internal address, start the server with --allow-webhook.`),
 }
 
 func adviseAllowing(s *session) {
-	s.advise("An internal or http:// address must be allowed. If the server does not run with --allow-webhook and that IP address yet, add them and restart it.")
+	s.advise("The server posts to an internal or http:// address only if --allow-webhook lists its IP address. If the address is not listed yet, add it and restart the server.")
 }
 
 func webhookListCmd(app *app) *cobra.Command {

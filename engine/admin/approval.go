@@ -43,12 +43,12 @@ func (a Approval) Effects() i18n.Text {
 func (Approval) Precautions() []i18n.Text {
 	return []i18n.Text{
 		i18n.T("Approve only the one database that is in use, never a copy for testing."),
-		i18n.T("Before you approve, repeat any lost revocations: revoke those tokens, reset those passwords and remove those officers from their posts again."),
+		i18n.T("Before you approve, repeat any security changes that the database has lost: revoke tokens, reset passwords and remove officers from their posts again."),
 		i18n.T("If officers were excluded from confidential cases and that change was lost, exclude them again at once, because they can now read those cases."),
 		i18n.T("Repeat any lost changes to webhooks, because their old addresses and secrets are back. If you add a webhook again, its receiver must fetch its cases again."),
 		i18n.T("Repeat the lost actions on cases, including reopenings. Otherwise an applicant may be notified again of a result that was withdrawn."),
-		i18n.T("Stop the payment program's refunds, and have the cashier enter the lost payments. Until then, a payment may be refused even though the fee was paid only once."),
-		i18n.T("After the approval, enter the lost applications again with their original time of receipt. A head must also excuse the lost time with a ruling; otherwise that time is charged to the officers."),
+		i18n.T("Stop the payment program from making refunds until the cashier has entered the lost payments again. Until then, motcua may refuse a payment even though the fee was paid only once."),
+		i18n.T("After the approval, enter the lost applications again with their original time of receipt. A head must also excuse the resulting delay in each case; otherwise the delay is charged to the officers."),
 		i18n.T("If the restore reported missing attachments, bring them back first, or applicants will be told to download files that are not there."),
 	}
 }

@@ -146,7 +146,7 @@ func TestLoadingDistrictFileThatOmitsClosedDayKeepsDayClosed(t *testing.T) {
 		hired := edited(file, "chi:", "cam: [desk], chi:")
 
 		_, err := p.TryLoad(hired, admin.LoadOptions{On: dayAfter(1)})
-		wantText(t, fmt.Sprint(err), "the file omits days that are closed: 2026-03-04")
+		wantText(t, fmt.Sprint(err), "the file omits days on which the office is closed: 2026-03-04")
 		wantText(t, fmt.Sprint(p.Load(hired).Warnings), "stay closed, although the file omits them: 2026-03-04")
 		p.expectLetter("a", 1, 14) // nine working days from 2 March, without the 4th
 
@@ -256,7 +256,7 @@ func TestConflictWithScheduledFileIsReportedAndRecorded(t *testing.T) {
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))
 	history, err := admin.For(c.Operator().InDistrict("ward").InLanguage(i18n.EN)).DistrictHistory(t.Context())
 	Must(t, err)
-	if got := history.Changes[len(history.Changes)-2].Message; got != "their file scheduled for 10/03/2026 did not overwrite other changes to the unit «desk»" {
+	if got := history.Changes[len(history.Changes)-2].Message; got != "this person's file scheduled for 10/03/2026 did not overwrite other changes to the unit «desk»" {
 		t.Errorf("the record before the end of the plan: %s", got)
 	}
 }

@@ -104,7 +104,7 @@ func (c *call) checkStated(ctx context.Context, untrusted *view.UntrustedClock, 
 	districts, err := c.Store.Districts(ctx)
 	for _, d := range districts {
 		if d.Last.After(untrusted.Seen) {
-			return errs.New(errs.ErrInvalid, "the journal has an entry dated %s, which is later than the current time; if the clock was wrong then, restore an earlier backup", format(d.Last))
+			return errs.New(errs.ErrInvalid, "the journal has an entry dated %s, which is in the future; if that entry's date is wrong, restore a backup from before the entry was made", format(d.Last))
 		}
 	}
 	return errmap.Wrap(err)

@@ -77,7 +77,7 @@ func (doc *DistrictEffect) warnOfDropped(lang i18n.Lang) {
 	}
 
 	warning := i18n.T(
-		"the ward stops taking new cases of %s; to resume, adopt each for the province with motcua catalogue adopt",
+		"the ward stops taking new cases of %s; to keep taking them, adopt each of these procedures for the province with motcua catalogue adopt",
 		strings.Join(dropped, ", "))
 	doc.Warnings = append(doc.Warnings, warning.In(lang))
 	doc.Cautions = append(doc.Cautions, warning)
@@ -91,7 +91,7 @@ func (c *call) checkJoining(ctx context.Context, effect *districts.Effect, adjus
 	after := effect.After.Timeline.Latest()
 	if after.Membership() == nil {
 		return errs.New(errs.ErrInvalid, "%v does not belong to a province that has a standard configuration", before.Title).
-			WithHint("add the key province to the district's file, and the key wards to the province's file")
+			WithHint("add the key «province» to the district's file, and the key «wards» to the province's file")
 	}
 
 	movesDue := func(a scheduler.Adjustment) bool { return len(a.Dues) > 0 || len(a.Retracted) > 0 }

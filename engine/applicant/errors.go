@@ -28,7 +28,7 @@ func errNobody() error {
 }
 
 func errChanged() error {
-	return errs.New(errs.ErrConflict, "this has been answered already, or the case has changed since you read it").
+	return errs.New(errs.ErrConflict, "this request has already been answered, or the case has changed since you last viewed it").
 		WithHint("reload the case to see its current state")
 }
 

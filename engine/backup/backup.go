@@ -287,7 +287,7 @@ func copyError(err error) error {
 
 	if tied, ok := errors.AsType[*storecopy.TiedError](err); ok {
 		return errs.New(errs.ErrConflict, "the district cannot be relocated yet, because it shares unfinished work with other districts: %s", tied.List()).
-			WithHint("finish that shared work first")
+			WithHint("first finish the work that the district shares with other districts")
 	}
 
 	// The destination has the same version of a procedure, but with different rules.

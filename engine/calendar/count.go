@@ -57,7 +57,7 @@ func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (t
 // [Calendar.AtCount].
 func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, error) {
 	if l.CutOff != 0 || l.Unit == SameDay {
-		return time.Time{}, inputError("a reminder after the due date cannot use a cut-off or «same day»")
+		return time.Time{}, inputError("the delay between a due date and a reminder cannot be «same day» or have a cut-off time")
 	}
 
 	start := due
@@ -515,7 +515,7 @@ func (c *Calendar) countBack(unit Unit, n, due int64) (int64, error) {
 		}
 		return c.latestWithOpenTime(openTime), nil
 	default:
-		return 0, inputError("a warning before the due date cannot use «same day»")
+		return 0, inputError("«same day» cannot specify how long before the due date a warning is sent")
 	}
 }
 

@@ -398,7 +398,7 @@ func checkSessions(list []Sessions) error {
 func checkEarlier(list []EarlierSessions) error {
 	for i, earlier := range list {
 		if i > 0 && earlier.Until <= list[i-1].Until {
-			return inputError("the earlier office hours that apply until %s are out of order; list earlier office hours by date", earlier.Until)
+			return inputError("the former office hours that ended on %s are listed out of order; sort former office hours by end date, oldest first", earlier.Until)
 		}
 		if err := checkSessions(earlier.Sessions); err != nil {
 			return err

@@ -199,7 +199,7 @@ func (l Limit) Check() error {
 	case l.Unit != SameDay && l.N < 1:
 		return inputError("the number in a time limit must be a whole number of at least 1")
 	case l.CutOff != 0 && l.Unit.isDuration():
-		return inputError("a cut-off applies only to limits counted by date, not to hours or minutes")
+		return inputError("a time limit in hours or minutes cannot have a cut-off time")
 	case l.CutOff < CutOffMidnight || l.CutOff >= minutesPerDay:
 		return inputError("the cut-off must be from 00:00 to 23:59")
 	}

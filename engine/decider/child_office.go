@@ -232,7 +232,7 @@ func (d *env) checkNotLeftToOffice(transition *procedure.Transition, whom string
 }
 
 func textOfficeHasStep(office i18n.Text) i18n.Text {
-	return i18n.T("«%s» is handling this step and must take this action itself; wait for that office, or ask a head to recall the request", office)
+	return i18n.T("«%s» is handling this step, so only that office can take this action; wait for it to act, or ask a head to recall the request", office)
 }
 
 // recordAnswer completes the draft entry which records that another office has finished doing a step for this case.

@@ -475,7 +475,7 @@ var (
 	textHeadRecallsSteps       = i18n.T("only a head may recall a step from another office")
 	textNoAdviceInConfidential = i18n.T("a confidential case can send requests only to the offices that its procedure names")
 	textNoAdviceInRequest      = i18n.T("this case is itself a request, so it cannot ask other offices; only its parent case can")
-	textHasOwnLimits           = i18n.T("the child case follows the time limits of its own procedure, so only the office that handles it can extend them")
+	textHasOwnLimits           = i18n.T("the child case has the time limits of its own procedure, and only the office that handles the child case can extend them")
 	textDateOutsideCalendar    = i18n.T("the district's calendar does not cover that date")
 )
 
@@ -496,7 +496,7 @@ func textProcedureGivesLimit(office i18n.Text) i18n.Text {
 }
 
 func textDeskActsFor(office i18n.Text) i18n.Text {
-	return i18n.T("this case cannot be sent to «%s», so the desk records that office's answer", office)
+	return i18n.T("this case cannot be sent to «%s» through motcua, so the desk must record that office's answer", office)
 }
 
 func textDateNotLater(than string) i18n.Text {

@@ -160,5 +160,5 @@ var (
 	textErasesEvidence     = i18n.T("the values of a confidential case can be erased only after it has ended")
 	textBadExcluded        = i18n.T("choose a current officer who is not yet excluded from this case")
 	textNoSecondReader     = i18n.T("a second person must confirm the correction of a confidential case, but nobody else has access to the case; grant access to another officer")
-	textNobodyLeft         = i18n.T("no officer who can work on that step would have access to this confidential case; grant access to an officer with the step's role, or send the case elsewhere")
+	textNobodyLeft         = i18n.T("no officer who can work on the step would have access to this confidential case; grant access to an officer with the step's role, or send the case to another unit")
 )

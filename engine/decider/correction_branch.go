@@ -47,7 +47,7 @@ func (d *env) checkMayGoOn(draft *journal.Entry, way route) error {
 		return d.refuseWrongTurn(turns[0])
 	}
 	if journal.IsOfficer(draft.Actor) && d.hasPendingWrongTurn() && d.goesBeyondRemedy(draft, way) {
-		return d.refuse(casefile.CodeGuard, i18n.T("a correction is waiting for a head to confirm it, and would have sent the case along a different route; send the case back so that the correction can be confirmed, or have the correction declined"))
+		return d.refuse(casefile.CodeGuard, i18n.T("a pending correction would change the route that this case should have taken; send the case back so that a head can confirm the correction, or ask the head to decline it"))
 	}
 	return nil
 }

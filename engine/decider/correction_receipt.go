@@ -585,10 +585,10 @@ var (
 
 	textSameReceipt        = i18n.T("that time of receipt is recorded already")
 	textReceiptTooLate     = i18n.T("the case has ended, so its time of receipt cannot be changed unless the case is reopened first")
-	textReceiptOfSuccessor = i18n.T("a transferred case counts from its arrival in this district; its original time of receipt is already recorded")
-	textReceiptOfChild     = i18n.T("a child case counts from when it was requested; if needed, correct the time of receipt in its parent case")
+	textReceiptOfSuccessor = i18n.T("the time of receipt of a transferred case cannot be changed: its time here counts from its arrival, and its original time of receipt is already recorded")
+	textReceiptOfChild     = i18n.T("a child case's time counts from when its parent case requested it; if needed, correct the time of receipt in the parent case")
 	textNeverRan           = i18n.T("the district has never used that version of the procedure")
-	textOnlyHeadDeclines   = i18n.T("only the head can decline this earlier time of receipt, because the case uses the procedure version of that time and cannot migrate to another version")
+	textOnlyHeadDeclines   = i18n.T("only the head can decline this correction of the time of receipt, because the case already uses the procedure version that applied at the earlier time, and cannot migrate to another version")
 )
 
 func textOtherVersionThen(version int, why i18n.Text) i18n.Text {
@@ -608,5 +608,5 @@ func textBeforeCalendar(first string) i18n.Text {
 }
 
 func textAfterEntry(opened string) i18n.Text {
-	return i18n.T("the time of receipt cannot be later than the time of entry; for the application, give a time no later than %s; for a supplement, give a time between when it was requested and when it was entered", opened)
+	return i18n.T("the time of receipt cannot be after the documents were entered in motcua; for the application, give a time no later than %s; for a supplement, give a time after it was requested and before it was entered", opened)
 }

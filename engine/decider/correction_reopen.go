@@ -336,7 +336,7 @@ var (
 	textNotEnded         = i18n.T("the case has not ended, so there is nothing to reopen")
 	textNothingToRestore = i18n.T("the case was voided, or ended as soon as it was received, so it cannot be reopened%s", openAnew)
 	textFollowed         = i18n.T("a later case already continues this case; record the earlier time of receipt in the later case")
-	textWaitRanOut       = i18n.T("the waiting period has expired; give the time within that period when the applicant came, and submit the requested documents")
+	textWaitRanOut       = i18n.T("the applicant's time to respond has expired; if the applicant came before it expired, enter when they came, and submit the requested documents")
 	openAnew             = i18n.T("; open a new case and record the earlier time of receipt there")
 )
 
@@ -344,7 +344,7 @@ var (
 func (d *env) minute(t time.Time) string { return d.cal.Zone().Format(t, "15:04 {date}") }
 
 func textReopenTooLate(at string) i18n.Text {
-	return i18n.T("a case can be reopened only within ten working days, and that period ended at %s%s", at, openAnew)
+	return i18n.T("a case can be reopened only within ten working days after it ends, and that period expired at %s%s", at, openAnew)
 }
 
 func textOutsideWait(from, until string) i18n.Text {

@@ -120,7 +120,7 @@ func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 	if to.LeadsTo(d.c.State, wasMade) {
 		return i18n.Text{}
 	}
-	return i18n.T("before «%s», the new version requires a step that the case has not been through", d.m.State(d.c.State).Title)
+	return i18n.T("the new version requires a step before «%s», and the case has not been through that required step", d.m.State(d.c.State).Title)
 }
 
 // futureObstacle returns why the case's remaining steps prevent migration to a new procedure version, or the zero Text.
@@ -371,7 +371,7 @@ func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 			return i18n.T("in the new version, the time limit «%s» is removed, or starts, pauses or stops at different steps", was.Title)
 		}
 		if is.IsPeriod != was.IsPeriod { // this would hide or create lateness
-			return i18n.T("«%s» is a deadline in one version, but in the other it is a period whose expiry does not make the case late", was.Title)
+			return i18n.T("«%s» makes the case late when it expires in one of the two versions, but not in the other", was.Title)
 		}
 	}
 

@@ -29,7 +29,7 @@ func CheckStateMap(from, to *procedure.Machine, m journal.StateMap) i18n.Text {
 		waivesEnding := is == nil && was.Final()
 		changesOutcome := is != nil && is.Outcome != was.Outcome
 		if waivesEnding || changesOutcome {
-			return i18n.T("«%s» can only map to a state of its kind: a step to a step, and a final state to one with the same outcome", mapping.From)
+			return i18n.T("«%s» can be mapped only to a state of the same kind: a step to a step, or a final state to a final state with the same outcome", mapping.From)
 		}
 
 		// Check all the old states, because a state that m does not mention keeps its name and could collide too.

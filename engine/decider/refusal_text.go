@@ -48,10 +48,10 @@ var (
 	textPending        = i18n.T("another correction is waiting to be confirmed; have it confirmed or withdraw it first")
 	textNoHead         = i18n.T("a head must confirm this correction, but neither the assigned unit nor any unit above it has a head; name a head in the district file")
 	textNoOtherHead    = i18n.T("this correction must be confirmed by a head who did not ask for the opinion, but neither the assigned unit nor any unit above it has such a head; name one in the district file")
-	textOriginalVoided = i18n.T("the case that this one duplicates has already been voided; decline the request to void this one, so that the applicant still has a case")
+	textOriginalVoided = i18n.T("this case was reported as a duplicate of a case that has since been voided; decline the request to void this case, so that the applicant still has one")
 	textStatedAhead    = i18n.T("the stated time must be in the past")
 	textVoided         = i18n.T("the case was voided; open a follow-up case if needed")
-	textNameWhat       = i18n.T("give the correct value or document")
+	textNameWhat       = i18n.T("enter the corrected value, or attach the corrected document")
 	textUnwitnessed    = i18n.T("this action needs a second person, who must sign in personally; this service may not act for that person")
 	textOtherTask      = i18n.T("this service is not allowed to do the task of this step")
 	textWaitShrinks    = i18n.T("the time given to the applicant cannot be shortened")
@@ -80,7 +80,7 @@ func textUnchanged(what i18n.Text) i18n.Text {
 }
 
 func textWouldTrigger(transition i18n.Text) i18n.Text {
-	return i18n.T("this correction would trigger «%s» at once; use the procedure's normal actions instead", transition)
+	return i18n.T("this correction would immediately trigger the automatic action «%s»; use the procedure's normal actions instead of a correction", transition)
 }
 
 func textNotMaker(officer string) casefile.ReasonFunc {

@@ -27,7 +27,7 @@ var (
 	apologyOmitted     = i18n.T("«{timer}» ran out on {to} without an apology or a new date, which {holder} had to send by {from}")
 	apologyRepeated    = i18n.T("The applicant was promised a new date on {from}, and {holder} promised another on {to}; the law allows only one")
 	apologyLate        = i18n.T("{holder} had to send an apology with a new date by {from}, but it was sent on {to}")
-	apologiesBySeveral = i18n.T("Between {from} and {to}, the applicant should have had a single apology, sent in time, with a new date that was kept. That did not happen; {holder} each had a part in it")
+	apologiesBySeveral = i18n.T("Between {from} and {to}, the applicant did not get what was due: a single, timely apology with a new date that was then kept; {holder} each had a part in that")
 )
 
 func (d missingApology) find(s *search) {

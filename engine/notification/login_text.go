@@ -43,7 +43,7 @@ func (n loginNotification) notification(lang i18n.Lang) outbound.Notification {
 			n.zone.FormatDate(n.from), n.zone.FormatDate(n.to), n.substitute)
 	case len(n.units) > 0:
 		subject = p.Tr("An administrator gave themselves more permissions")
-		detail = p.Tr("They have a new role, or the powers of a head, in: %s. The history of changes has the details.",
+		detail = p.Tr("That administrator has a new role, or the powers of a head, in: %s. The history of changes has the details.",
 			strings.Join(n.units, "; "))
 	case n.login != "":
 		subject = p.Tr("Your login or e-mail address was changed")
@@ -52,7 +52,7 @@ func (n loginNotification) notification(lang i18n.Lang) outbound.Notification {
 
 	p.Line("%s", p.Tr("Hello %s,\n", n.name))
 	p.Line("%s", p.Tr("%s at %s. Done by: %s.\n%s\n", subject, view.FormatTime(n.at, n.zone), n.by, detail))
-	p.Line("%s", p.Tr("If you did not ask for this, tell a leader or another administrator at once."))
+	p.Line("%s", p.Tr("If you did not ask for this, tell a head or another administrator at once."))
 	return outbound.Notification{
 		Topics: []view.Topic{view.TopicLogin}, Language: lang, Subject: subject, Text: p.String(),
 	}

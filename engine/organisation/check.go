@@ -95,7 +95,7 @@ func (c *checker) checkProcedures(procedures []Procedure) {
 	for _, proc := range procedures {
 		path := "procedures." + proc.Name
 		if parent, _, isOpinion := strings.Cut(proc.Name, "--"); isOpinion {
-			c.addError(path, "an opinion comes with its procedure and is not adopted separately; name «%s» instead", parent)
+			c.addError(path, "a request for an opinion is part of a procedure and cannot be adopted separately; adopt the procedure «%s» instead", parent)
 		}
 		c.checkBindings(path+".roles.", proc.Roles)
 	}
@@ -158,7 +158,7 @@ func (c *checker) checkUnit(unit *Unit) {
 			old = id
 		}
 		if c.units[old] != nil {
-			c.addError(path+".succeeds", "unit «%s» is still in the file, so it cannot have a successor; remove that unit, or remove its name here", old)
+			c.addError(path+".succeeds", "unit «%s» is still in the file, so it cannot have a successor; remove that unit, or remove its name from the key succeeds", old)
 		}
 	}
 

@@ -39,5 +39,5 @@ func (r *Reassignment) Headline(lang i18n.Lang) string {
 // Caveat returns a note in lang on what a reassignment does not change, to be shown with the result. The note always
 // mentions confidential cases, because mentioning them only when there are some would reveal that they exist.
 func (r *Reassignment) Caveat(lang i18n.Lang) string {
-	return i18n.T("Due dates do not change, and earlier delays are not charged to the new assignee. Confidential cases that the leader may not see are not reassigned.").In(lang)
+	return i18n.T("Due dates do not change, and earlier delays are not charged to the new assignee. A confidential case is reassigned only if the head who reassigns it may see it.").In(lang)
 }

@@ -120,7 +120,7 @@ func checkKeepsSoundBackup(file string, result backup.Result) error {
 // was to be an audit copy, which omits personal data and must never replace a full backup.
 func backupWriteError(file string, forAudit bool, err error) error {
 	if errors.Is(err, errDamageWouldReplace) {
-		return BadInput("the data of a case is damaged, so the earlier backup %q was not overwritten; choose another name", file)
+		return BadInput("the new backup would contain a case with damaged data, so the earlier backup %q was not overwritten; choose another name for the new backup", file)
 	}
 	// A full backup may replace any earlier copy, but an audit copy may replace only another audit copy.
 	if errors.Is(err, fs.ErrExist) {
@@ -217,7 +217,7 @@ func checkReplaceable(ctx context.Context, from *engine.Engine, file string) err
 
 	awaits, err := AwaitsApproval(ctx, from)
 	if awaits {
-		return BadInput("the database awaits approval, so the backup %q was not overwritten; choose another name", file)
+		return BadInput("the database is waiting for an administrator to approve it, so the earlier backup %q was not overwritten; choose another name for the new backup", file)
 	}
 	return err
 }

@@ -233,7 +233,7 @@ func openError(db string, mode OpenMode, err error) error {
 			"the role motcua_app has no privileges on the tables of %q; if the database is new, run motcua migrate with the owner's URL; if it comes from a dump, restore it again with its privileges, that is, without -x or --no-privileges", name)
 	case sqlState(err) == stateInsufficientPrivilege:
 		return Failed(RedactError(db, err),
-			"the role in %q lacks privileges; ask an administrator to run create role motcua_app nologin (once), then grant motcua_app to that role", name)
+			`the PostgreSQL user in %q lacks privileges; ask a database administrator to run "create role motcua_app nologin" (once), and then to grant motcua_app to that user`, name)
 	}
 	return Failed(RedactError(db, err), "cannot open database %q", name)
 }

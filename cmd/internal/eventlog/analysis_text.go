@@ -143,7 +143,7 @@ func (t *figuresPrinter) repetition() {
 	}
 	printTop(t, f.RepeatedActivity, func(x ActivityCases) {
 		t.Line("  %6d  %s%s", x.Cases, x.Activity,
-			textIf(loops[x.Activity] > 0, t.Tr(" (in %d, repeated immediately)", loops[x.Activity])))
+			textIf(loops[x.Activity] > 0, t.Tr(" (repeated immediately in %d {case|cases})", loops[x.Activity])))
 	})
 }
 

@@ -72,7 +72,7 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 	case errors.Is(err, errTooDeep):
 		r.addError("", beyondBounds)
 	case errors.Is(err, errLongPath):
-		r.addError("", "a key is longer than 1 KB, together with the keys above it")
+		r.addError("", "the full path of a key, including its parent keys, is longer than 1 KB")
 	case errors.As(err, &syntax):
 		// without a token the position is unknown, and the error is reported at 1:1
 		if t := syntax.GetToken(); t != nil {
@@ -269,7 +269,7 @@ func (r *mappingReader) attributes(n ast.Node) {
 }
 
 func (r *mappingReader) unknown(path string) {
-	r.addError(path, "unknown key in a mapping")
+	r.addError(path, "unknown key in the mapping file")
 }
 
 func isMap(n ast.Node) bool {

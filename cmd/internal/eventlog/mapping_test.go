@@ -58,7 +58,7 @@ func TestParseMappingRejectsInvalidFiles(t *testing.T) {
 		{"a: [\n", "cannot be read"},
 		{"mapping: 2\n", "m.yaml:1:1 mapping: the version in «mapping» must be 1"},
 		{"calendar: weekdays\n", "m.yaml:1:1 «mapping: 1» is missing"},
-		{head + "activities: {}\n", "m.yaml:2:1 activities: unknown key in a mapping"},
+		{head + "activities: {}\n", "m.yaml:2:1 activities: unknown key in the mapping file"},
 		{head + "attributes: {officers: x}\n", "m.yaml:2:14 attributes.officers: unknown key"},
 		{head + "offset: 1\n", "m.yaml:2:1 offset: write the UTC offset like"},
 		{head + "units:\n  A:\n", "m.yaml:3:3 units.A: the value is missing"},

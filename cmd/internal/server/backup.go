@@ -440,7 +440,7 @@ func (b *Backups) alerts(now time.Time) (all []adminview.Alert) {
 		all = append(all, adminview.Alert{
 			What: "backup_foreign", Left: adminview.AtOnce,
 			Cause:  i18n.T("The backup folder has backups of another database."),
-			Remedy: i18n.T("If cases are missing, ask the server's operator to restore from the files that the server log names. Otherwise, move those files away."),
+			Remedy: i18n.T("If cases are missing, ask the server's operator to restore from those backups; the server log names the files. If no case is missing, move the files out of the backup folder."),
 		})
 	}
 

@@ -477,7 +477,7 @@ func (c *CheckpointCover) caveats() i18n.Text {
 
 	if c.Unchecked > 0 {
 		entries := i18n.T("short::%d {entry|entries}", c.Unchecked)
-		parts = append(parts, i18n.T(" The restore invalidated the checkpoints for %s recorded before it, so a rewrite there cannot be ruled out.", entries))
+		parts = append(parts, i18n.T(" The restore invalidated the checkpoints that covered %s from before the restore, so a rewrite of that part of the history cannot be ruled out.", entries))
 	}
 	if len(c.Uncheckpointed) > 0 {
 		uncheckpointed := strings.Join(c.Uncheckpointed, ", ")

@@ -44,7 +44,7 @@ func (c *Client) newProvinceToken(
 	case keeper == "":
 		keeper = members[0]
 	case !slices.Contains(members, keeper):
-		return authview.Token{}, errs.New(errs.ErrInvalid, "that district is not in the province «%s»", service.Province)
+		return authview.Token{}, errs.New(errs.ErrInvalid, "the selected district is not in the province «%s»", service.Province)
 	}
 
 	// Check that no administrator in the province has issued a token under this name, because the name gives access to

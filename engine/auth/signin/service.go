@@ -115,7 +115,7 @@ func checkService(ctx context.Context, client *engine.Client, service *view.Serv
 	case !serviceName.MatchString(service.Name):
 		return invalid("a service's name has up to 40 lower-case letters, digits and hyphens, such as planning-portal")
 	case len(service.Procedures) == 0 && !isOnlyForApplicants(service):
-		return invalid("name the procedures that the service deals with")
+		return invalid("name the procedures whose cases the service may access")
 	case !service.ForOfficers && !service.ForApplicants && len(service.Tasks) == 0:
 		return invalid("specify whom the service acts for, or which tasks it does")
 	}

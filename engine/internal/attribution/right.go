@@ -204,21 +204,21 @@ func (a *Breakdown) whoMayRuleOn(party Party) i18n.Text {
 	case unit == nil:
 		return i18n.T("only the highest head may decide who is charged for the time of an outside body or of another district")
 	case unit.Parent == "":
-		return i18n.T("this time belongs to «%s», so only that unit's head may decide who is charged for it", unit.Title)
+		return i18n.T("this period is part of the time used by «%s», so only that unit's head may decide who is charged for it", unit.Title)
 	}
 
 	// Do not name the former parent of a dissolved unit, because the authority lies with the heads above its
 	// successors.
 	inForce := org.At(a.history.Until)
 	if inForce.Unit(unit.ID) == nil {
-		return i18n.T("this time belongs to «%s», so only the head of a higher unit may decide who is charged for it", unit.Title)
+		return i18n.T("this period is part of the time used by «%s», so only the head of a higher unit may decide who is charged for it", unit.Title)
 	}
-	return i18n.T("this time belongs to «%s», so only the head of «%s», or a higher head, may decide who is charged for it",
+	return i18n.T("this period is part of the time used by «%s», so only the head of «%s», or a higher head, may decide who is charged for it",
 		unit.Title, inForce.Unit(unit.Parent).Title)
 }
 
 var (
-	textCoversNothing  = i18n.T("this period contains no time that a ruling can reassign: the case was not open, the case was waiting, or that officer did not hold it")
-	textRuleInRequest  = i18n.T("in that period the case was waiting for the answer to a request; make the ruling in the request's own case")
+	textCoversNothing  = i18n.T("this period has no time to excuse or charge: the case was not open, was waiting, or was not held by the officer you named")
+	textRuleInRequest  = i18n.T("in that period the case was waiting for the answer to a request; excuse or charge the time in the child case that handles the request")
 	textReplacedUnread = i18n.T("the period begins in the voided case that this one replaces, whose journal cannot be read now")
 )

@@ -303,7 +303,7 @@ func TestAttachmentCanHoldSeveralFilesWithPrivateNames(t *testing.T) {
 	got := readAttachment(c, "ward", a.Case, "form") + "|" +
 		readAttachment(c, "police", child, "question.2") + "|" +
 		readAttachment(c, "ward", a.Case, "form.3")
-	if got != "%PDF-front|back|the document «form» has only the files 1 to 2" {
+	if got != "%PDF-front|back|the document «form» has only files numbered 1 to 2" {
 		t.Errorf("form, question.2 and form.3 read %q, want the front, the back, and that there are only 2 files", got)
 	}
 	back, err := c.InDistrict("ward").Attachment(t.Context(), a.Case, "form.2")

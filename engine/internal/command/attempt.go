@@ -143,7 +143,7 @@ func checkInForce(m *procedure.Machine, cal *calendar.Calendar, now time.Time) e
 	from := cal.Zone().FormatDate(m.Legal.From)
 	message := i18n.T("version %d of «%s» takes effect only on %s", m.Version, m.Title, from)
 	return errs.New(errs.ErrInvalid, "%s", message).
-		WithHint("ask an administrator to put the current version in force")
+		WithHint("ask an administrator to adopt the version of the procedure that applies today")
 }
 
 // decideAndCommit makes one attempt to run cmd through the decider and commit its entries. It first completes cmd with

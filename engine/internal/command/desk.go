@@ -64,11 +64,11 @@ func (x executor) actAsOtherDesk(ctx context.Context, sub *submission, district 
 
 // Reasons for refusing a command from the front desk of another district.
 var (
-	onlyDeskOfProvince  = i18n.T("a desk can receive cases for another district only within the same province, and can then act only on the cases that it received")
+	onlyDeskOfProvince  = i18n.T("a desk can receive cases for another district only if both are in the same province; of that district's cases, the desk can act only on those that it received")
 	notConfidential     = i18n.T("a case of a confidential procedure can be received only in its own district")
 	notAnApplication    = i18n.T("this procedure is not an application that a desk receives, so it cannot be opened for another district")
-	noEarlierTime       = i18n.T("only the district that handles the case can record an earlier time; leave that time empty, and tell that district's desk when the applicant came")
-	onlyDeskTransitions = i18n.T("a desk that receives for another district can only open a case, and serve the applicant while the case waits for them; ask that district's own desk")
+	noEarlierTime       = i18n.T("only the district that handles the case can record an earlier time of receipt; leave the time empty, and tell that district's desk when the applicant came")
+	onlyDeskTransitions = i18n.T("for another district, a desk can only open a case, or serve the applicant while the case is waiting for the applicant; for anything else, ask that district's own desk")
 )
 
 // checkOtherDesk restricts commands from the front desk of another district, which may receive applications on this
@@ -115,7 +115,7 @@ func (x executor) checkOtherDesk(
 		return x.refuseOtherDesk(sub, noEarlierTime)
 	case hasKey: // any desk in the province could find out which keys are in use
 		return errs.New(errs.ErrInvalid, "a case that is received for another district cannot have an external key").
-			WithHint("leave out the key; a command id makes a retry safe")
+			WithHint("leave out the external key; to retry without creating a duplicate, use a command id instead")
 	}
 	return nil
 }

@@ -200,7 +200,7 @@ func counterWarnings(file source.DistrictFile, cal *calendar.Calendar) source.Di
 		return nil
 	}
 
-	note := i18n.Rewordable("the hours on «%s» are counter hours: applicants see them, but they do not count towards time limits", days)
+	note := i18n.Rewordable("on «%s» only the desk is open: applicants see these opening hours, but the hours do not count towards time limits", days)
 	return source.Diagnostics{file.Warning("sessions", note)}
 }
 
@@ -342,7 +342,7 @@ func overruledCalendar(file source.DistrictFile, local source.Lookup, base *cale
 	bringsUpdate := beside != nil && beside.Data().Edition >= base.Edition && beside.JSON() != jsonOf(base)
 	if namesAnother || bringsUpdate {
 		edition := CalendarEdition(*base)
-		note := i18n.T("calendar «%s» was adopted from the catalogue and stays in force; to use another calendar or edition, adopt it instead of naming it in this file", edition)
+		note := i18n.T("calendar «%s» was adopted from the catalogue, and this file cannot replace it; to use another calendar or edition, adopt that calendar from the catalogue", edition)
 		warning := file.Warning("calendar", note)
 		warning.Cause = CauseKept
 		warnings = append(warnings, warning)

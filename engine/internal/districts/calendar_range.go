@@ -64,7 +64,7 @@ func (svc *Service) HasCases(ctx context.Context, district *configlog.State) (bo
 // ShorterFollowsText returns the message for refusing to extend a calendar's date range when a shorter calendar is
 // already scheduled to replace it.
 func ShorterFollowsText(scheduled calendar.Data) i18n.Text {
-	return i18n.T("the shorter calendar «%s» is scheduled to replace this one; withdraw it first",
+	return i18n.T("calendar «%s», which covers fewer dates, is scheduled to replace this one; cancel that scheduled change first",
 		CalendarEdition(scheduled))
 }
 
@@ -152,7 +152,7 @@ func (svc *Service) keepBaseCalendar(file *checkedFile, state *configlog.State) 
 		return nil
 	}
 	file.SessionsFrom = 0
-	file.warnOfKept("calendar", i18n.T("the file's own hours and days off are not applied either; correct the calendar"))
+	file.warnOfKept("calendar", i18n.T("the office hours and days off in this district file were not applied either; correct the calendar"))
 	return nil
 }
 

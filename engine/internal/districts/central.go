@@ -72,5 +72,5 @@ func checkKeepsCentralKeys(file *organisation.File, before *organisation.View) e
 func errCentralKey(key string) error {
 	return errs.New(errs.ErrDenied,
 		"only an administrator of all districts or the operator can set or change the key %s in a district file", key).
-		WithHint("leave it as it is, or ask one of them to load the file")
+		WithHint("leave the key unchanged, or ask the operator or an administrator of all districts to load the file")
 }

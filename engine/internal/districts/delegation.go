@@ -158,7 +158,7 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 		title := o.service.DistrictTitle(o.ctx, district)
 		return &errs.Error{
 			Kind:    errs.ErrDenied,
-			Message: i18n.T("this file changes who audits or administers %v, so it needs the right to load files there too", title),
+			Message: i18n.T("this file changes who audits or administers %v, so you also need the right to load files in that district", title),
 			Hint:    i18n.T("do not change the units that audit or administer that district, or ask an administrator of both districts to load the file"),
 		}
 	}

@@ -56,7 +56,7 @@ func (svc *Service) checkBase(ctx context.Context, edited *organisation.File, op
 	title := svc.DistrictTitle(ctx, edited.District)
 	if current.Membership != nil && slices.Contains(opts.Alongside, current.Province) {
 		return errs.New(errs.ErrConflict,
-			"%v has changed since this file was exported, or is changed by its province's file; first load the province's file alone, then export this file again and repeat your edits",
+			"%v has changed since this file was exported, or its province's file in the same load changes it; first load the province's file alone, then export this file again and repeat your edits",
 			title)
 	}
 	return errs.New(errs.ErrConflict,
@@ -90,7 +90,7 @@ func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 	if closed := file.addOmittedClosures(current.Overrides.Closures, base); len(closed) > 0 {
 		if isScheduled {
 			return file.refusal("closures", i18n.T(
-				"the file omits days that are closed: %s; add them to the file, or schedule an edited export instead",
+				"the file omits days on which the office is closed: %s; add them to the file, or export the current file, edit it and schedule that copy",
 				joinDates(closed)))
 		}
 		file.warnOfKept("closures", i18n.T(
@@ -101,7 +101,7 @@ func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 	for _, year := range file.addOmittedYears(current.Overrides.Announced, base) {
 		if isScheduled {
 			return file.refusal("announced", i18n.T(
-				"the file does not list %d as a year whose days off are announced; add the year to the file, or schedule an edited export instead",
+				"the file does not list %d as a year whose days off are announced; add the year to the file, or export the current file, edit it and schedule that copy",
 				year))
 		}
 		file.warnOfKept("announced", i18n.T(
@@ -112,7 +112,7 @@ func (o *organisations) keepDays(file *checkedFile, base *calendar.Data) error {
 	if worked := file.addOmittedWorkedDays(current.Overrides.Worked, base); len(worked) > 0 {
 		if isScheduled {
 			return file.refusal("worked", i18n.T(
-				"the file omits these make-up working days: %s; add them to the file, or schedule an edited export instead",
+				"the file omits these make-up working days: %s; add them to the file, or export the current file, edit it and schedule that copy",
 				joinDates(worked)))
 		}
 		file.warnOfKept("worked", i18n.T(

@@ -331,7 +331,7 @@ func (svc *Service) recordOmission(ctx context.Context, plan *Plan, conflicts []
 
 // lapsedText returns a message saying that the plan was discarded because its author lost the right to load it.
 func (p *Plan) lapsedText() i18n.Text {
-	return i18n.T("the file scheduled for %s has been discarded, because «%s» may no longer load it; if it is still wanted, load it again", p.Date(), p.By)
+	return i18n.T("the file scheduled for %s has been discarded, because «%s» no longer has the right to load it; if its changes are still wanted, load the file again", p.Date(), p.By)
 }
 
 // dropSuperseded is called after a district's configuration file has been applied. It discards and returns the
@@ -423,7 +423,7 @@ func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, failedUntil
 		return err
 	}
 	for _, plan := range superseded {
-		warning := i18n.T("the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", plan.Date())
+		warning := i18n.T("the file scheduled for %s never took effect and has been discarded; add its changes to the file that you just loaded", plan.Date())
 		loaded.warnOfPlan(&plan, warning)
 	}
 
@@ -494,7 +494,7 @@ func (svc *Service) previewPlans(
 		// preview the later plans without it.
 		if isRefusedFile(err) {
 			warning := i18n.T(
-				"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v",
+				"the file scheduled for %s can no longer be applied; correct it and load it again for that date: %v",
 				plan.Date(), i18n.ErrorText(err))
 			loaded.warnOfPlan(plan, warning)
 			continue
@@ -524,9 +524,9 @@ func (l *Loaded) warnOfNewConflicts(plan *Plan, conflicts, known []i18n.Text) {
 		return
 	}
 
-	outcome := i18n.T("the file will not overwrite the values set by that change, but anything that the file removes will still be removed")
+	outcome := i18n.T("the scheduled file will not overwrite the values that the earlier change set, but will still remove whatever it was going to remove")
 	if plan.overrides(conflicts) {
-		outcome = i18n.T("from that date, the file's values apply")
+		outcome = i18n.T("from the scheduled date, the file's values apply")
 	}
 	warning := i18n.T("the file scheduled for %s and a change before that date both alter %v; %v",
 		plan.Date(), i18n.Join(fresh, ", "), outcome)

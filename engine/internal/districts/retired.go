@@ -59,7 +59,7 @@ func (o *organisations) checkRetiredIDs(file *organisation.File) error {
 		isArrival := func(leaver organisation.Person) bool { return isSamePerson(leaver, arrivals[id]) }
 		if !slices.ContainsFunc(leavers, isArrival) {
 			return errs.New(errs.ErrInvalid, "the id «%s» belongs to an officer who has left", id).
-				WithHint("give a newcomer a new id, such as «%s»; an officer who returns needs the name or the login that they had", freeID(lineage, file, id))
+				WithHint("give a newcomer a new id, such as «%s»; if the same officer is returning, enter their previous name or login", freeID(lineage, file, id))
 		}
 	}
 	return nil

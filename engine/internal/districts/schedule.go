@@ -161,7 +161,7 @@ func (d *Draft) OverruledFiles(after *configlog.State) (notes []i18n.Text) {
 		check := func(listed organisation.Procedure, without, with int) {
 			if without < listed.Version && listed.Version < with {
 				notes = append(notes, i18n.T(
-					"a district file that is scheduled for %s names version %d of «%s», which will not start, because version %d has a higher number; if its changes are still wanted, schedule them as a new version",
+					"a district file that is scheduled for %s names version %d of «%s», which will not start, because version %d has a higher number; if the lower version's changes are still wanted, schedule them as a new version",
 					d.StandardOwner.Zone().FormatDate(plan.Date()), listed.Version, listed.Name, with))
 			}
 		}

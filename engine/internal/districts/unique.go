@@ -69,7 +69,7 @@ func (o *organisations) checkCodeAndTitle(file *checkedFile) error {
 		if takesCode {
 			message = i18n.T("the office code «%s» belongs to another district", file.Code)
 		}
-		hint := i18n.T("choose another, or ask an administrator of both districts to load the file")
+		hint := i18n.T("choose a different title or code, or ask an administrator of both districts to load the file")
 		return &errs.Error{Kind: errs.ErrDenied, Message: message, Hint: hint}
 	}
 	return errmap.Wrap(o.err)

@@ -52,7 +52,7 @@ func Wrap(err error) error {
 		by := skew.By.Round(time.Millisecond).String()
 		return errs.New(errs.ErrUnavailable,
 			"this machine's clock is ahead of the database's by %s (behind if negative)", by).
-			WithHint("correct the clock that is wrong").WithCause(err)
+			WithHint("check both clocks, and correct the one that is wrong").WithCause(err)
 	case errors.Is(err, context.Canceled):
 		return errs.New(errs.ErrUnavailable, "the call was cancelled").
 			WithHint("if it was a command, send it again with the same id").WithCause(err)
@@ -135,7 +135,7 @@ func errUntrustedClock(untrusted *clock.UntrustedClockError) *errs.Error {
 // errLeft returns the error for a write to a district that has been relocated to another database.
 func errLeft(err error) *errs.Error {
 	return errs.New(errs.ErrConflict, "the district has been relocated to another database, and is read-only here").
-		WithHint("use the district's new server; if this is the relocation file, restore it before you use it").WithCause(err)
+		WithHint("use the district's new server; if you opened the file that was made for the relocation, restore that file before you use it").WithCause(err)
 }
 
 // AsInvalid changes the kind of an ErrNotFound to ErrInvalid, in place, and returns err. Other errors are unchanged.

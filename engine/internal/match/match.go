@@ -96,7 +96,7 @@ func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 		}
 		if len(matches) > 1 {
 			message := i18n.T("«%s» is ambiguous: %s", typed, matches.List(MaxSuggestions))
-			return "", &errs.Error{Kind: errs.ErrInvalid, Message: message, Hint: i18n.T("specify one by its id")}
+			return "", &errs.Error{Kind: errs.ErrInvalid, Message: message, Hint: i18n.T("use the id of the one that you mean")}
 		}
 	}
 	return "", all.Unknown(noun, typed)

@@ -160,7 +160,7 @@ func (w breakdownWriter) howRequestsDivide(wait *attribution.Row) (sentences []s
 			w.tr("The requests ran in parallel, so only the largest of their overruns counts. It is divided among them in proportion."))
 	}
 	if wait.Overrun == wait.Used {
-		sentences = append(sentences, w.tr("The overrun is capped at the time that the case waited."))
+		sentences = append(sentences, w.tr("The overrun cannot exceed the time that the case spent waiting."))
 	}
 	if wait.Overrun > wait.Used {
 		sentences = append(sentences, w.tr("The overrun includes time from an earlier wait for the same request."))
@@ -215,7 +215,7 @@ func (w breakdownWriter) why(row *attribution.Row, charge attribution.Charge) st
 
 	isOfItsOfficer := func(c attribution.Charge) bool { return c.Party != party && c.Party.WithoutOfficer() == party }
 	if !w.hidesOfficers && slices.ContainsFunc(row.Charges, isOfItsOfficer) {
-		return w.tr("the unit's part, after its officers' own charges: %s", w.whyUnit(row, party))
+		return w.tr("what remains for the unit after the time charged to its officers: %s", w.whyUnit(row, party))
 	}
 	return w.whyUnit(row, party)
 }

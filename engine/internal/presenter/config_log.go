@@ -273,7 +273,7 @@ func (r *changeDescriber) describeFact(change *configlog.Change) (string, error)
 	case organisation.ClassesFact:
 		return describeAs(change, func(_ string, old, now *[]string) string {
 			list := func(classes *[]string) string { return strings.Join(deref(classes), ", ") }
-			return r.nowAndBefore(r.Tr("classes of the district"), list(old), list(now))
+			return r.nowAndBefore(r.Tr("the district's classes (types of area)"), list(old), list(now))
 		})
 	case organisation.AnswersFact:
 		if isRemoved {
@@ -357,7 +357,7 @@ func (r *changeDescriber) withdrawal(_ string, _, withdrawal *configlog.Withdraw
 // file that was to take effect on a given date. Either the whole file was discarded, or some parts were skipped because
 // they conflicted with other changes.
 func (r *changeDescriber) omission(_ string, _, omission *configlog.Omission) string {
-	file := r.Tr("their file scheduled for ") + r.zone.FormatDate(omission.On)
+	file := r.Tr("this person's file scheduled for ") + r.zone.FormatDate(omission.On)
 	if len(omission.Conflicts) == 0 {
 		return file + r.Tr(" was discarded without being recorded")
 	}
@@ -586,7 +586,7 @@ func (r *changeDescriber) schedule(_ string, _, changes *configlog.Schedule) str
 
 		part := r.Tr("a change is scheduled for %s", on)
 		if (*changes)[key].Digest == "" {
-			part = r.Tr("the change for %s is no longer pending", on)
+			part = r.Tr("the change scheduled for %s is no longer pending", on)
 		}
 
 		if !slices.Contains(parts, part) {

@@ -31,7 +31,7 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 		parts = append(parts, r.changedHours(old, now))
 	}
 	if was, is := r.hours(old.Counter), r.hours(now.Counter); was != is {
-		parts = append(parts, r.nowAndBefore(r.Tr("counter hours"), was, is))
+		parts = append(parts, r.nowAndBefore(r.Tr("extra opening hours of the desk"), was, is))
 	}
 
 	parts = append(parts, r.changedDays(old, now)...)

@@ -37,7 +37,7 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 			field.Help = strings.TrimSpace(field.Help + " " + c.questionHelp(option))
 		}
 		if field.Name == casefile.RequestDue && option.Event == journal.EventRequestAsk {
-			field.Help = c.tr("The office gets at least five working days.")
+			field.Help = c.tr("The office that you ask gets at least five working days to answer.")
 		}
 		if fields[i].IsDocument() {
 			field.Help = strings.TrimSpace(field.Help + " " + c.earlierFilesHelp(option, field.Name))

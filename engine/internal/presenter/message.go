@@ -196,7 +196,7 @@ func (c *Case) addressMessage() string {
 func (c *Case) reissueMessage() string {
 	isReissue := func(e journal.Entry) bool { return c.History.Entries[e.Seq-1].Reissues }
 	return textIf(slices.ContainsFunc(journal.WithoutTakenBack(c.Entries), isReissue),
-		c.tr("The office has withdrawn the decision that it first issued, so do not use any copy of that one."))
+		c.tr("The office has withdrawn its first decision, so do not use any copy of that decision."))
 }
 
 // remedyMessage returns a sentence that tells a refused applicant that they can apply again or complain. It returns ""
@@ -271,7 +271,7 @@ func (c *Case) expiryMessage(waiting *Case) string {
 	case transition.When != nil, branch.When != nil, branch.To == "":
 		return ""
 	case waiting.Machine.State(branch.To).Outcome == "": // the target state is not final
-		return c.tr("After that, we will record «%s» and go on without your answer.", transition.Title)
+		return c.tr("If you have not answered by then, we will record «%s» and continue without your answer.", transition.Title)
 	case waiting.File.ID == c.File.ID:
 		return c.tr("Otherwise the case will be closed.")
 	default:

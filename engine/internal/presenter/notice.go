@@ -38,10 +38,10 @@ func (c *Case) ErasureNotice(districts []string) string {
 		text += c.tr("The data is also erased in this case's requests and child cases, unless they are in another database. ")
 	}
 	if c.File.Follows != "" {
-		text += c.tr("The earlier case that this one follows has its own copy of the data; erase that too. ")
+		text += c.tr("The earlier case that is linked to this one has its own copy of the data; erase that copy too. ")
 	}
 	if len(districts) > 0 {
-		text += c.tr("The case was transferred or replaced, so a copy remains at %s; have it erased there too. ", strings.Join(districts, ", "))
+		text += c.tr("The case was transferred or replaced, so a copy of its data remains at %s; ask that office to erase the copy too. ", strings.Join(districts, ", "))
 	}
 	return text + c.tr("Earlier backups still contain this data; delete or replace them too")
 }
@@ -69,7 +69,7 @@ func (c *Case) openingNotice() *string {
 	adoptedAtReceipt := c.ConfigLog.Organisation().VersionsBefore(c.File.Procedure, c.File.Arrived)
 	precedesAdoption := c.File.Arrived.Before(c.File.Opened) && len(adoptedAtReceipt) == 0
 	if precedesAdoption {
-		notice = extendNotice(notice, c.tr("Work that was done on paper does not pause the time limits. If the applicant was asked for documents and has brought them, correct the time of receipt to when they came. If they have not come yet, correct it to the time when this case was entered, and record the request for documents today. If a public notice was already posted, void this case and finish it on paper, because the notice would have to be posted again"))
+		notice = extendNotice(notice, c.tr("Work that was done on paper does not pause the time limits. If the applicant was asked for documents and has brought them, correct the time of receipt to when the documents arrived. If the documents have not arrived yet, correct the time of receipt to when this case was entered, and record the request for documents today. If a public notice was already posted, void this case and finish it on paper, because the notice would have to be posted again"))
 	}
 	return notice
 }
@@ -115,7 +115,7 @@ func (c *Case) WithCalendarNotice(notice *string) *string {
 // enter the case again.
 func (c *Case) WithVoidedNotice(notice *string, isFollowed bool) *string {
 	if isFollowed {
-		return extendNotice(notice, c.tr("This case has since been voided, and another case follows it"))
+		return extendNotice(notice, c.tr("This case has since been voided, and another case has replaced it"))
 	}
 
 	name := cmp.Or(c.File.Key, c.Number)

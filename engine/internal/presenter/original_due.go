@@ -17,8 +17,8 @@ import (
 // They are used only if that date was never postponed, so statuses that imply a postponement have no sentence.
 var originalDueTexts = map[casefile.OriginalDueStatus]i18n.Text{
 	casefile.OriginalDueLate:    i18n.T("The legal due date was missed too."),
-	casefile.OriginalDuePending: i18n.T("The case has not missed that date so far."),
-	casefile.OriginalDueKept:    i18n.T("That date was met."),
+	casefile.OriginalDuePending: i18n.T("The original due date has not been missed so far."),
+	casefile.OriginalDueKept:    i18n.T("The original due date was met."),
 }
 
 var attesterTexts = map[journal.Attester]i18n.Text{

@@ -84,7 +84,7 @@ func (c *Case) changeOfCharges(before, after attribution.Charges) *view.Preview 
 	}
 
 	if len(doc.Effects) == 0 {
-		addEffect(doc, c.tr("Ruling"), c.tr("So far, it does not change anybody's overrun"), "")
+		addEffect(doc, c.tr("Ruling"), c.tr("So far, this ruling does not change anybody's overrun"), "")
 	}
 	return doc
 }

@@ -300,7 +300,7 @@ var attacks = []attack{
 		virtual.play(command(thursday, "slow clock", "an", auth.SignedIn, engine.Command{Event: "pass", At: thursday.Add(10 * time.Minute)}))
 		must(s, virtual.store.Advance(s.Context(), thursday.Add(day)))
 		s.db.exec(s, "delete from @clock")
-		s.isCaught(s.checkpoints, auditview.CheckCheckpointTime, "case ward-260305-0001, entry 2: the entry is dated 05/03/2026 10:10, but was recorded later",
+		s.isCaught(s.checkpoints, auditview.CheckCheckpointTime, "case ward-260305-0001, entry 2: the entry is dated 05/03/2026 10:10, but was actually recorded after that time",
 			"this happened after 05/03/2026 14:00")
 		s.isCaught(nil, auditview.CheckOrder, "was recorded after an entry dated 05/03/2026 11:00")
 	}},

@@ -265,7 +265,7 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 
 	// The auditor may simply have used the wrong checkpoints, so mention those possibilities in the message.
 	if a.hasOtherKey() {
-		d.Message = i18n.T("%v; or the checkpoints belong to another database, since their signing key differs", d.Message)
+		d.Message = i18n.T("%v; however, the checkpoints may belong to another database, because they are signed with a different key", d.Message)
 	}
 	// A copy of the database rightly lacks whatever was checkpointed after the copy was made. If the copy is on a
 	// virtual (simulated) clock, its date does not show when it was really made.

@@ -144,10 +144,10 @@ func (a *audit) reportOriginalDues() {
 	slices.Sort(all.cases)
 	shown := tally{cases: all.cases[:min(len(all.cases), maxActCases)]}
 
-	count := i18n.T("%d {case is|cases are} on time only by the office's own unconfirmed record", all.count)
+	count := i18n.T("%d {case is|cases are} on time according to the office's own record, but nobody else has confirmed that record", all.count)
 	message := i18n.Join([]i18n.Text{count, i18n.Verbatim(shown.list(maxActCases))}, "")
 	if a.postponed > 0 {
-		message = i18n.T("%v; working time gained or moved: %v", message, calendar.DurationText(a.postponed))
+		message = i18n.T("%v; working time added, or charged to another party: %v", message, calendar.DurationText(a.postponed))
 	}
 	a.reportTally(auditview.CheckOriginalDue, all, message)
 }
@@ -199,7 +199,7 @@ func (ca *caseAudit) continuingActs() []act {
 	if !ca.c.Predecessor.ContinuesGrant(ca.history.Calendar, opening.At) {
 		return nil
 	}
-	what := i18n.T("entered a just-granted application again as a new case, with a new time limit")
+	what := i18n.T("entered an application that had just been granted as a new case, which started a new time limit")
 	return []act{evidenceAct(auditview.CheckReceipt, opening, opening.Actor, what)}
 }
 

@@ -397,7 +397,7 @@ func (a *audit) reportMissing() {
 	}
 
 	if cases := &a.reworded; cases.count > 0 {
-		message := i18n.T("cases that are shown with different texts than they were opened with, because their wording is missing from this database: %d%s",
+		message := i18n.T("cases that are not shown in their original wording, because that wording is missing from this database: %d%s",
 			cases.count, cases.list(maxCases))
 		a.reportTally(auditview.CheckTexts, cases, message)
 	}

@@ -124,7 +124,7 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	// If a checkpoint covered this position, and the entry is said to have survived the restore, then the command
 	// cannot be newer than the checkpoint.
 	if broken := a.brokenCheckpointOver(leaf.Position); broken != nil && dated.Sub(broken.Received) > ClockTolerance {
-		why := i18n.T("the entry is dated %s and is recorded as having survived a restore, but a checkpoint shows that another entry had its position in the log", a.minute(dated))
+		why := i18n.T("the entry is dated %s and is recorded as having survived a restore, but a checkpoint shows a different entry at the same position in the log", a.minute(dated))
 		d := a.checkpointDiscrepancy(a.entryDiscrepancy(leaf, why), broken, broken, nil)
 		if err := failed(auditview.CheckCheckpointLog, d); err != nil {
 			return err
@@ -184,7 +184,7 @@ func (a *audit) backdated(
 		}
 	}
 
-	d.Message = i18n.T("the entry is dated %s, but was recorded later", a.minute(dated))
+	d.Message = i18n.T("the entry is dated %s, but was actually recorded after that time", a.minute(dated))
 	return failed(auditview.CheckCheckpointTime, a.checkpointDiscrepancy(d, lacking, lacking, covering))
 }
 

@@ -49,7 +49,7 @@ var rulingActs = []attack{
 			"working time gained or moved: 8 h") // one day, which is less than the overrun of the step
 
 		s.play(forgeRuling(thursday.Add(2*time.Hour), "late", "chi", monday, monday.Add(time.Hour)))
-		s.isCaught(nil, auditview.CheckRules, "this time belongs to «Desk», so only that unit's head may decide who is charged for it")
+		s.isCaught(nil, auditview.CheckRules, "this period is part of the time used by «Desk», so only that unit's head may decide who is charged for it")
 	}},
 	{"a head had the right at another time than that of the ruling", func(s *scene) {
 		deskUnderChi := strings.Replace(wardFile, "    head: an\n", "    head: an\n    parent: office\n", 1)
@@ -62,6 +62,6 @@ var rulingActs = []attack{
 
 		s.play(forgeRuling(thursday.Add(4*time.Hour), "good", "chi", monday, monday.Add(time.Hour)),
 			load(thursday.Add(5*time.Hour), "an", deskUnderChi))
-		s.isCaught(nil, auditview.CheckRules, "this time belongs to «Desk»")
+		s.isCaught(nil, auditview.CheckRules, "this period is part of the time used by «Desk»")
 	}},
 }

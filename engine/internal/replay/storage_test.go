@@ -112,7 +112,7 @@ func TestCheckpointOfAnotherDistrictMakesNoCaseOverdue(t *testing.T) {
 	}
 	config := sqlite.Config{Path: t.TempDir() + "/audit.db", Now: func() time.Time { return copied }}
 	must(t, sqlite.WriteAtomically(t.Context(), config, true, write, func(old *sqlite.Store) error {
-		v := expect(t, auditOf(t, old, w.checkpoints), "", "A newer checkpoint advances the as-of time only for its own district.")
+		v := expect(t, auditOf(t, old, w.checkpoints), "", "Each checkpoint moves the date of the figures forward only for its own district, not for the other districts.")
 		for _, figures := range v.Figures {
 			if figures.Overdue != 0 {
 				t.Errorf("figures = %+v, want no overdue case", figures)

@@ -346,7 +346,7 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 			consents := c.hasConsentOf(district, other)
 			switch {
 			case !consents && !isDelegation:
-				c.report(at, "«%[1]s» does not accept cases from this district, so none will arrive there; it must be in the same province, or list «%[2]s» under answers in its file",
+				c.report(at, "«%[1]s» does not accept cases from this district, so none will arrive there; that district must be in the same province, or list «%[2]s» under the key answers in its own file",
 					district, c.file.District).Warning = true
 			case other.Unit(other.CurrentUnit(unit)) != nil: // the unit or its successor exists
 			case consents:
@@ -497,7 +497,7 @@ func (c *districtCheck) checkRoleNames() {
 		switch {
 		case c.roles[role]:
 		case role == organisation.ListKeeper:
-			diag := c.report(path, "the role «%s» was removed together with stored external cases; delete it here", role)
+			diag := c.report(path, "the role «%s» is obsolete, because motcua no longer stores cases from other systems; delete the role from this file", role)
 			diag.Warning = c.isRoleInForce(role) // only a warning if already in use, so that old files still load
 		case !c.isRoleInForce(role):
 			c.addError("C03", path, excerpt(role)).Hint = didYouMean(role, names)

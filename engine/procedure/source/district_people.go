@@ -91,7 +91,7 @@ func (c *districtCheck) reportVacant(at, role string, unit *organisation.Unit, i
 		advice = i18n.Rewordable("give the role to one of: %s; or bind another unit", c.file.Mention(officers...))
 	}
 	if isWarning {
-		advice = i18n.Rewordable("%s; until then, cases sent there will wait", advice)
+		advice = i18n.Rewordable("%s; until then, cases sent to that unit will wait", advice)
 	}
 
 	rank, _ := procedure.SplitRole(role) // for the role "head@kinh_te", officers are listed only as "head"
@@ -254,7 +254,7 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 		at := indexPath("continues", i)
 		before, people := inForce(name)
 		if name == c.file.District || slices.Contains(c.file.Continues[:i], name) {
-			c.report(at, "remove «%s» from continues, which cannot list this district itself, or the same district twice", name)
+			c.report(at, "remove «%s» from the key continues; that list cannot include this district itself, or the same district twice", name)
 			continue
 		}
 		if before == nil {
@@ -307,7 +307,7 @@ func (c *districtCheck) checkSharedIDs(
 			hasNameAndLogin := here.Name != "" && here.Login != ""
 			isSamePerson := hasNameAndLogin && earlier.Name == here.Name && earlier.Login == here.Login
 			if isShared && !isSamePerson {
-				c.report("continues", "«%s» is an officer of both «%s» and «%s»; if this is one person, use the same name and login in both files; if not, reload one of them with a different id; then load this file",
+				c.report("continues", "«%s» is an officer of both «%s» and «%s»; if this is one person, use the same name and login in both districts' files; if not, change the officer's id in one of those files and reload it; then load this file",
 					officer.ID, earlier.district, district)
 				return // the message is long, and its advice applies to the other IDs too
 			}

@@ -15,7 +15,7 @@ var (
 	hintHidden      = i18n.T("there is an invisible character here; retype the text")
 	hintDocument    = i18n.T("a second document begins here; keep one per file")
 	hintDirective   = i18n.T("remove the line that begins with %")
-	hintAnchor      = i18n.T("write out the content here")
+	hintAnchor      = i18n.T("write the content in full here, instead of using a YAML anchor or alias")
 	hintTag         = i18n.T("a text that begins with ! must be in double quotes")
 	hintKey         = i18n.T("write «key: value»")
 	hintColon       = i18n.T("a text with a colon must be in double quotes")

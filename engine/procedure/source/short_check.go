@@ -134,7 +134,7 @@ func checkWait(r *reader, row *step, path string) {
 
 	within := row.times[anyClass]
 	if len(within.Limits) == 0 && !row.times.hasClass() { // checkStep reports a wait that has times only for classes
-		forbid("within", i18n.T("a wait for a date needs its length, such as «15 days»"))
+		forbid("within", i18n.T("a step that waits for a date needs a duration, such as «15 days»"))
 	}
 
 	endsByItself := i18n.T("a step that waits for a date ends automatically, so it cannot take or issue documents; do that in the next step")

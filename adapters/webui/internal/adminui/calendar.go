@@ -245,7 +245,7 @@ func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay
 		}
 
 		day, dayOff, _ := readDays(line, year, c.Cal.Zone())
-		swap := calendar.WorkedDay{Date: day, For: dayOff, Title: i18n.T("Worked by swap")}
+		swap := calendar.WorkedDay{Date: day, For: dayOff, Title: i18n.T("Make-up working day")}
 		isSameSwap := func(x calendar.WorkedDay) bool { return x.Date == day && x.For == dayOff }
 		if i := slices.IndexFunc(known, isSameSwap); i >= 0 {
 			swap = known[i] // keep the existing title
@@ -258,7 +258,7 @@ func (c *change) readSwaps(in *forms.Input, year int, known []calendar.WorkedDay
 		isWeekend := dayOff.Weekday() == time.Saturday || dayOff.Weekday() == time.Sunday
 		switch {
 		case day.Year() != year || dayOff == 0:
-			in.Refuse("Cannot read «%s». Write the day that is worked, and then the day off.", line)
+			in.Refuse("Cannot read «%s». Write the date of the make-up working day, and then the date of the day off that it makes up for.", line)
 		case !isListed && (isWeekend || c.Cal.Hours(dayOff) != nil):
 			in.Refuse("«%s»: the second date must be a day off. Add it to the days off above.", line)
 		}

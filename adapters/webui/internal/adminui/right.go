@@ -47,7 +47,7 @@ func (a *Administration) leaveToProvince(sections []adminSection) []adminSection
 		}
 	}
 
-	note := adminRow{Detail: a.Tr("The province's administrator decides the procedures, the standard units, the office hours and the days off, also after a storm. The district manages its staff and their absences.")}
+	note := adminRow{Detail: a.Tr("The province's administrator decides the procedures, the standard units, the office hours and the days off, including closures for storms. The district manages its staff and their absences.")}
 	return slices.Insert(sections, 0, adminSection{Title: a.Tr("The province's standard"), Rows: []adminRow{note}})
 }
 

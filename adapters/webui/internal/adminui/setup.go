@@ -534,7 +534,7 @@ func (s *setup) finish(administrator string) error {
 	hasNewRows := strings.TrimSpace(s.Posted.Get("pasted")) != ""
 	isUnseen := func(in *forms.Input) bool { return in.Kind == "select" && in.Value() != s.Posted.Get(in.Name) }
 	if hasNewRows || slices.ContainsFunc(s.All, isUnseen) {
-		return ui.BadRequest(nil, "nothing is recorded yet: check the staff and who does what, then press Finish again")
+		return ui.BadRequest(nil, "nothing is recorded yet: check the staff list and the roles, then press Finish again")
 	}
 
 	if err := s.collectWarnings(); err != nil {

@@ -31,8 +31,8 @@ func (s *setup) askHours() {
 		s.file.Sessions = append(s.file.Sessions, calendar.Sessions{Days: mondayToFriday, Hours: hours})
 	}
 
-	s.page.Saturday = s.Ask("saturday", "text", s.Tr("Counter hours on Saturday"), "")
-	s.page.Saturday.WithHint(s.Tr("If any, such as 08:00-12:00. Applicants see these hours, but they do not count towards time limits."))
+	s.page.Saturday = s.Ask("saturday", "text", s.Tr("Desk hours on Saturday"), "")
+	s.page.Saturday.WithHint(s.Tr("If the desk opens, write hours such as 08:00-12:00. Applicants see these hours, but time limits do not count them."))
 	if hours := s.page.Saturday.Hours(); hours != nil {
 		s.file.Sessions = append(s.file.Sessions, calendar.Sessions{Days: 1 << time.Saturday, Hours: hours})
 	}

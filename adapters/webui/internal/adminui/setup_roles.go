@@ -429,10 +429,10 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	hasAnswers := func(r neededRole) bool { return r.needsPerson }
 	if staff < 1 && slices.ContainsFunc(roles, hasAnswers) {
 		askOfficer(ui.OutsideUnit, c.Tr("Who enters the answers of outside bodies?"),
-			c.Tr("This applies only to roles that you gave to «Outside bodies». In interlinked cases, the desk enters the answers. The waiting time is not charged to your units."))
+			c.Tr("This applies only to roles that you gave to «Outside bodies». For child cases, the desk enters the answers. The waiting time is not charged to your units."))
 	}
 	if staff < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
-		askOfficer(outsideSecond, c.Tr("Second person"), c.Tr("Some steps must be entered by a second person."))
+		askOfficer(outsideSecond, c.Tr("Second person"), c.Tr("Some steps must be entered by a different person from the one who entered an earlier step."))
 	}
 
 	for _, role := range roles {

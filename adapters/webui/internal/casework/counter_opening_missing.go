@@ -28,7 +28,7 @@ var errNothingMissing = &errs.Error{
 
 var errMissingAndEarlier = &errs.Error{
 	Kind:    errs.ErrInvalid,
-	Message: i18n.T("clear the earlier time of receipt, and request the missing documents first; then correct the time of receipt on the case's page"),
+	Message: i18n.T("missing documents cannot be requested while an earlier time of receipt is entered; clear that field and request the documents, then correct the time of receipt on the case's page"),
 }
 
 // askForMissing amends the command that opens a case, so that it also asks the applicant to bring missing documents.

@@ -147,7 +147,7 @@ func adoptionInURL(req *ui.Request, page *adoptPage, form *forms.Inputs) (adopti
 	for _, version := range versions {
 		choices = append(choices, view.Choice{Value: version.Procedure, Title: version.Title})
 	}
-	page.LeftOut = form.Tick("without", req.Tr("Tick any that are to be left out"), query["without"], choices)
+	page.LeftOut = form.Tick("without", req.Tr("Tick the procedures to leave out"), query["without"], choices)
 	for _, version := range versions {
 		if !page.LeftOut.Has(version.Procedure) {
 			adoption.Versions = append(adoption.Versions, version.VersionRef)

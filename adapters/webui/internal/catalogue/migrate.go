@@ -42,7 +42,7 @@ func Migrate(req *ui.Request) error {
 	if err != nil {
 		return err
 	}
-	page.Waive = form.Tick("waive", req.Tr("Waive the steps that the other version lacks"), nil, dropped)
+	page.Waive = form.Tick("waive", req.Tr("Waive the steps that the target version lacks"), nil, dropped)
 	page.Waive.WithHint(req.Tr("for the audit, your name is recorded in each case in which a step is waived"))
 	migration.States = map[string]string{}
 	for _, step := range page.Waive.Values {

@@ -64,7 +64,7 @@ func completeRequestForm(req *ui.Request, form *TransitionForm) {
 		case choosesRequest && offersAdvice:
 			field.Advice = req.Tr("An office that is asked for a further opinion receives all of the case's documents and data.")
 		case isDue(*field) && offersAdvice:
-			field.Advice = req.Tr("(only for a further opinion)")
+			field.Advice = req.Tr("(only if you ask for a further opinion)")
 		}
 	}
 }

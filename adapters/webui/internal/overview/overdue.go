@@ -103,7 +103,7 @@ func (b *overviewBuilder) reminder(c *view.ListedCase) string {
 	// Another office may be carrying out the case's current step. If that office is in this district, it works on a
 	// child case, whose assignee can be reminded. Any other office cannot be reminded through the system.
 	if office := c.AtOffice(); office != nil && ui.Deref(office.District) != b.district.District {
-		return b.Tr("A reminder cannot be sent from here: call or write to that office.")
+		return b.Tr("You cannot send a reminder from this page: call or write to the office that has the case.")
 	}
 
 	// c.Prompts lists the unanswered messages from leaders. At most one is a reminder. The others ask for explanations,

@@ -108,5 +108,5 @@ func (req *Request) ReasonOf(err error) string {
 // refused.
 var ErrLeftToProvince = &errs.Error{
 	Kind:    errs.ErrDenied,
-	Message: i18n.T("the province sets this for all its member districts; ask the province's administrator"),
+	Message: i18n.T("the province decides this setting for all its member districts; to change it, ask the province's administrator"),
 }

@@ -113,7 +113,7 @@ func (r *Reader) RequirePrivate(ctx context.Context, c *presenter.Case) error {
 	}
 	if !mayRead {
 		return errs.New(errs.ErrDenied,
-			"only units that have worked on the case, and their leaders, can see its personal values and documents")
+			"only units that have worked on the case, and the heads above them, can see its personal values and documents")
 	}
 	return errs.New(errs.ErrNotFound, "this is an audit copy, which contains no personal values or documents")
 }

@@ -225,7 +225,7 @@ func (l *Lister) CheckWorkerQuery(query *view.Query) error {
 		return errs.New(errs.ErrDenied, "a service may run this search only on behalf of an officer")
 	}
 	if !who.HasTask(query.Task) {
-		return errs.New(errs.ErrDenied, "a service can list cases only for one of its own tasks at a time").
+		return errs.New(errs.ErrDenied, "a service that acts on its own behalf can list only the cases that wait for one of its tasks").
 			WithHint("name the task, or specify whom the service acts for")
 	}
 	return nil
