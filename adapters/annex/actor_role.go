@@ -20,7 +20,8 @@ type proposal struct {
 	level string
 	// isKnown is false if the text was not recognised or is vague. The user is then asked which role is meant.
 	isKnown bool
-	// agency and division are the bodies from which the office and the role were derived. Either may be zero.
+	// agency is the government agency that the text names, such as a department, and gives the office. division is a
+	// part of an agency, and helps to choose the role. Either may be zero.
 	agency, division body
 }
 

@@ -228,8 +228,8 @@ func (g *guesser) guessWaitsAmong(gap []*entry, endsAtDesk bool) (unexplained *e
 	return nil
 }
 
-// completeWaits sets what each waiting period in t waits for, unless the row's Owner already says so. A wait with a
-// duration ends on a date. A wait without a duration lasts until the applicant returns.
+// completeWaits decides what each waiting period in t waits for: a date if the row gives a duration, and otherwise the
+// applicant. The answer is stored in the row's Owner field. A row that already has either answer is left unchanged.
 func (t *table) completeWaits() {
 	for _, e := range t.rows {
 		switch {

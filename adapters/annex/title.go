@@ -136,8 +136,8 @@ func (t *table) codes() []string {
 // procedures.
 const maxCodes = 100
 
-// codesIn returns the national procedure codes, such as "1.000080", that appear in the rows. The result is sorted and
-// has no duplicates.
+// codesIn returns the national procedure codes, such as "1.000080", that appear in the rows. It reads only the first
+// maxCodes occurrences. The result is sorted and has no duplicates.
 func codesIn(rows []*entry) (codes []string) {
 	for _, e := range rows {
 		codes = append(codes, nationalCode().FindAllString(strings.Join(e.Cells, " "), maxCodes-len(codes))...)

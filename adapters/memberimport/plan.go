@@ -393,8 +393,8 @@ func (p *plan) roleColumns() map[i18n.Text]bool {
 // The cell holds a district code and a unit title, such as "H26.1: North branch". The code identifies the district that
 // has the unit (office), which need not be m.
 //
-// If m once had this assignment and has since changed it, the cell is ignored, so that an old workbook cannot undo the
-// change.
+// The cell is ignored if it repeats a past assignment that the district has since replaced. Importing an old workbook
+// thus cannot undo a later change.
 func (p *plan) bind(m *member, role, cell string) {
 	at := m.row.place
 	if !roleName.MatchString(role) {

@@ -189,8 +189,8 @@ func (s *Store) CheckServer(ctx context.Context) error {
 		if rewind.Occasion == "" { // there is no sign of lost commits
 			return nil
 		}
-		// The server has not changed, but the database's record names a different server. This happens if another
-		// server's backup is loaded into the existing tables.
+		// s.admit has already handled a change of server, so this is the same server. But the database says that it
+		// last ran on a different server. This happens if another server's backup is loaded into the existing tables.
 		return s.reconnect(ctx, current)
 	})
 }

@@ -295,10 +295,10 @@ func (s *mapSubject) waysInto(exception procedure.Path) (numbers []string, trans
 }
 
 // pathTitle returns the heading for a path (sequence of steps) of the flowchart. The main path gets the procedure's
-// title. An exception path gets the title of the first transition that leads into it.
+// title. Any other path gets the title of the first transition that leads into the path.
 //
-// If that transition has several branches, its title would mislead, because it also leads elsewhere. The path then gets
-// the title of its own first step, as it does if no step leads into it.
+// The title of the path's first step is used instead if there is no such transition, or if the transition has several
+// branches. The transition's title would then describe the other branches too.
 func (s *mapSubject) pathTitle(path procedure.Path) string {
 	if path.Letter == "" {
 		return s.proc.Title.In(s.Lang)

@@ -255,14 +255,14 @@ func (c *Calendar) countDates(ending Ending, base, target int64, pauses []Pause,
 	}
 
 	// A warning or reminder does not move off a closed date, so it needs no calendar data and can be returned at once.
-	// The exception is a date after the year 9999, which could overflow; the range check below rejects it.
+	// A date after the year 9999 could overflow, so leave it for c.covers to reject.
 	endOfTarget := result{at: (target + 1) * day}
 	if !isDue && target <= maxInstant/day {
 		return endOfTarget, nil
 	}
 
-	// A due date must be within the calendar's range, to know whether the office is closed then. The same check applies
-	// with NoRollForward, although the result would not depend on it.
+	// The calendar has data for only a range of dates. Reject a due date outside that range, because it is unknown
+	// whether the office is closed then.
 	if !c.covers(target) {
 		return result{}, c.rangeError()
 	}

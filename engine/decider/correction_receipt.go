@@ -70,7 +70,8 @@ func (d *env) receiptFields(now time.Time) []Field {
 			latest = supplied.Entered
 		}
 	}
-	// The bound is inclusive, but the stated time must be in the past and differ from the recorded time.
+	// The form accepts its upper bound itself. Lower the bound by one tick if that value would be refused, because a
+	// corrected time must be in the past and must differ from the recorded time.
 	if latest.Equal(received) || latest.Equal(now) {
 		latest = latest.Add(-calendar.Tick)
 	}

@@ -334,12 +334,13 @@ func isSameGuard(a, b *procedure.Guard) bool {
 	return a.Source == b.Source
 }
 
-// stillBars checks a separation-of-duties rule (not_by) during a migration to a new procedure version. In the old
-// version, whoever performed one transition (event), such as drafting, was barred from a later transition, such as
-// signing. stillBars reports whether the later transition still bars that person in its new declaration, trans.
+// stillBars reports whether a separation-of-duties rule (not_by) survives the case's migration to a new procedure
+// version. Such a rule says, for example, that whoever drafted a decision may not sign it. In that example, the event
+// parameter is the old version's name for drafting, and the trans parameter is the new version's transition for
+// signing.
 //
-// The new version may rename the event only if it has not yet happened, because the case records the person under the
-// old name.
+// If the new version renames drafting, the rule survives only if nobody has drafted yet, because the case records the
+// drafter under the old name.
 func (d *env) stillBars(to *procedure.Machine, trans *procedure.Transition, event string) bool {
 	if slices.Contains(trans.NotBy, event) {
 		return true
@@ -355,7 +356,7 @@ func (d *env) stillBars(to *procedure.Machine, trans *procedure.Transition, even
 		}
 	}
 
-	// Whoever has already made the event is recorded under its old name, and would no longer be barred.
+	// If the event has already happened, its actor is recorded under the old event name, and would no longer be barred.
 	wasMade := event == d.m.Open.Event || casefile.CountOf(d.c.EventCounts, event) != 0
 	return !wasMade
 }

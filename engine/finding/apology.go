@@ -263,11 +263,12 @@ func couldApologise(e *history.Entry) bool {
 	return state != nil && offers(state, procedure.Apology)
 }
 
-// apologyDeadline returns the latest time at which an office may apologise for missing a timer's due date. That is
-// closing time on the previous working day. For a due date on Monday, it is normally closing time on Friday.
+// apologyDeadline returns the latest time at which an office may apologise for a delay. An office that is going to miss
+// a timer's due date must apologise in advance, by closing time on the previous working day. For a due date on Monday,
+// that is normally closing time on Friday.
 //
-// It returns the zero time if no apology is required, because there is no due date or the time limit is too short. It
-// also returns zero if the calendar does not cover the dates.
+// It returns the zero time if no apology is required: there is no due date, or no whole working day lies between the
+// timer's start and its due date. It also returns zero if the calendar does not cover the dates.
 func apologyDeadline(cal *calendar.Calendar, timer *sla.Timer, due time.Time) time.Time {
 	if due.IsZero() {
 		return time.Time{}
@@ -278,7 +279,6 @@ func apologyDeadline(cal *calendar.Calendar, timer *sla.Timer, due time.Time) ti
 	if err != nil {
 		return time.Time{}
 	}
-	// No apology is required if no whole working day lies between the start and the due date.
 	if cal.DateOf(deadline) <= cal.DateOf(timer.Started) {
 		return time.Time{}
 	}

@@ -54,7 +54,8 @@ func (d pingPongs) find(s *search) {
 		endingAt[end] = last
 
 		returner, sender := &periods[end-1], &periods[end]
-		// If the last handover was not a return, its receiver is the one who has been returning the case.
+		// Name the two parties by their roles. Normally the last handover was a return, so it went from the returner to
+		// the sender. If it sent the case out again, it went the other way.
 		if last.sentOut {
 			returner, sender = sender, returner
 		}

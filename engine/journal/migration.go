@@ -40,12 +40,15 @@ type Migration struct {
 // sorted by From. A state that is not listed keeps its name.
 type StateMap []StateMapping
 
-// StateMapping renames or drops one state when a case migrates to another version of its procedure.
+// StateMapping says what becomes of one state when a case migrates to another version of its procedure. The state is
+// either renamed or waived.
 type StateMapping struct {
 	// From is the name of the state in the old version.
 	From string
-	// To is the name of the state in the new version. An empty To waives the step: the case may migrate although the
-	// new version removes the step, bypasses it, or gives it to somebody else.
+	// To is the name of the state in the new version, or "" to waive the state.
+	//
+	// Normally a case cannot migrate if the new version removes, bypasses or reassigns a state that the case must still
+	// go through. Waiving the state lifts this restriction, unless the case is in that state now.
 	To string
 }
 

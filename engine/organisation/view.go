@@ -19,7 +19,7 @@ type View struct {
 	wards       *Wards
 	membership  *Membership
 	applyOnline bool
-	classes     []string      // sorted; replaced and never modified
+	classes     []string      // categories of the district, such as "remote"; sorted, and never modified in place
 	zone        calendar.Zone // the time zone in which dates of leave are interpreted
 	units       table[Unit]   // as recorded, so Division may be empty
 	resolved    []Unit        // the same units in the same order, with inherited divisions filled in
@@ -28,9 +28,9 @@ type View struct {
 	procedures  versionTable
 	tightenings table[[]TightenedLimit]
 	successors  table[[]string] // keyed by the id of the dissolved unit
-	continues   table[bool]     // set of district ids
-	continuedBy table[bool]     // set of at most one district id
-	answers     table[bool]     // set of district ids
+	continues   table[bool]     // ids of the districts that this district has taken over
+	continuedBy table[bool]     // id of the district that has taken over this district, if any
+	answers     table[bool]     // ids of the districts that this district has agreed to work for
 }
 
 // Position returns the position in the district's configuration log of the last record that the view includes. It

@@ -263,11 +263,11 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 	return d.deriveRequest(parts)
 }
 
-// outcomeOf returns the outcome for a child case that another office has finished. The office finishes by choosing a
-// transition of the parent case as its answer.
+// outcomeOf returns the outcome with which a child case ends. A parent case opens the child to ask another office for
+// work. That office answers by choosing which transition the parent takes next.
 //
-// If the answer sends the parent case back, the office has not done the work, and the outcome is Transferred. If the
-// answer can issue a refusal, the outcome is Refused. Otherwise it is Done.
+// If the answer returns the parent to an earlier step, the office has handed the work back undone, and the outcome is
+// Transferred. If the answer can issue a refusal, the outcome is Refused. Otherwise it is Done.
 func outcomeOf(answer *TransitionDef) Outcome {
 	refuses := func(b BranchDef) bool { return slices.Contains(b.Issues, Refusal) }
 	switch {
@@ -394,9 +394,9 @@ func (r *stepRun) share(i int) BudgetDef {
 	return shares
 }
 
-// conditionsOf returns the conditions that select the time limits of another office's steps. A step may list
-// alternative limits, such as a longer one for remote districts. The result has one condition for each alternative, and
-// ends with "" for the default.
+// conditionsOf returns the conditions that choose between alternative time limits, such as a longer limit for remote
+// districts. The steps are work that a case asks another office to do. The result has the text of each alternative's
+// condition, and ends with "" for the default.
 //
 // All steps with alternatives must use the same conditions (see checkStepLimits), so only the first such step is read.
 func conditionsOf(steps []OfficeStepDef) []string {

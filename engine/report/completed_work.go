@@ -166,8 +166,9 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 	work.Overrun = part.Overrun.Seconds()
 
 	// Report a time budget only if one applied to the officer. visit.Row holds the step's budget and the time used
-	// against it. Row is nil if the visit consists entirely of waiting or comes after the result. A wait for an outside
-	// body has a budget, but that binds the body and not the officer who records the answer.
+	// against it. Row is nil if the case only waited during the visit, or already had its result.
+	//
+	// Skip a wait for an outside body, because its budget binds that body and not the officer.
 	if row := visit.Row; row != nil && row.HasBudget && row.Spans[0].Wait == "" {
 		work.Allowed = new(row.Allowed.Seconds())
 		work.StepOverrun = row.Overrun.Seconds()
@@ -191,7 +192,8 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 		work.finishWith(c, visit.End.Entry, visit.End.Transition.Title)
 		work.IsReturn = part.IsReturn
 	}
-	// the visit belongs to a voided case that c replaces, so the entry is not in c's journal
+	// A case can replace an earlier case that was voided (cancelled as a mistake). A visit of that earlier case has no
+	// entry in c's journal.
 	if visit.Case != c.File.ID {
 		work.Entry = nil
 	}

@@ -145,7 +145,8 @@ type selectedCase struct {
 //   - the cases that are open now
 //   - the cases that were received by the end of the period, and have changed since the period began
 //
-// Cases that were opened after the period are left out unless r.withLater is set.
+// A case can be opened (entered into the system) later than its application was received. Both groups omit cases that
+// were opened after the period, unless r.withLater is set.
 func (r *periodReader) selectBySummaries(ctx context.Context) error {
 	byEndOfPeriod := store.TimeRange{Until: r.to.Add(calendar.Tick)}
 
@@ -166,7 +167,8 @@ func (r *periodReader) selectBySummaries(ctx context.Context) error {
 				return err
 			}
 
-			// The summary of a confidential case does not say whether it is a child case, so assume that it may be.
+			// isFiled means that the case is certainly not a child case. The summary of a confidential case does not
+			// reveal that.
 			isFiled := !summary.Group().IsChild() && !summary.Group().IsConfidential()
 			r.cases[summary.Case] = &selectedCase{opened: summary.Opened, isFiled: isFiled, length: summary.Seq}
 		}

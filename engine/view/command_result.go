@@ -8,8 +8,9 @@ import (
 // CommandResult is the response to an accepted command. It holds the journal entry that the command wrote, and the case
 // as it was just after that entry.
 //
-// If the command is sent again later, the response still shows the case as it was then. Only the warnings are brought
-// up to date: the case's Caveat is the current one, and Warning says if the case has since been voided.
+// If the command is sent again later, the response still shows the case as it was then. Only two fields are brought up
+// to date. Caveat, a general warning in the embedded Case, describes the case as it is now. Warning tells the sender if
+// the case has since been voided (cancelled as a mistake).
 type CommandResult struct {
 	Case
 	Command  string  `json:"command"`  // the id of the command, as recorded in its entry

@@ -75,12 +75,12 @@ type Option struct {
 
 // Options lists the commands that can be offered for an existing case, or for opening a new case.
 type Options struct {
-	Options []Option `json:"options"` // transitions towards the result come first, and built-in commands last
+	Options []Option `json:"options"` // transitions that advance the case come first, and built-in commands last
 	// ETag identifies the revision of the case for which the options were computed. It is omitted for a case that is
 	// not opened yet.
 	ETag string `json:"etag,omitempty"`
-	// Caveat is the same as the case's own caveat: a warning that the case may be out of date or depends on something
-	// that was undone. It is omitted if there is no such warning.
+	// Caveat repeats the warning that the case itself carries, for example that its district has relocated to another
+	// database and the data may be out of date. It is omitted if there is no warning.
 	Caveat string `json:"caveat,omitempty"`
 	AsOf   AsOf   `json:"as_of"` // the time and the log positions that the response reflects
 

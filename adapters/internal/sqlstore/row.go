@@ -201,16 +201,18 @@ type headRow struct {
 }
 
 // district converts the scanned SQL row to a [store.District]. It returns a *store.CorruptError if last_at, the time of
-// the district's latest write, is invalid. The other times come from individual cases. They may be invalid, because one
-// damaged case must not make the whole district unreadable.
+// the district's latest write, is invalid. The other times come from individual cases. Invalid values are tolerated
+// there, because one damaged case must not make the whole district unreadable.
 func (r *headRow) district() (store.District, error) {
 	if r.LastAt.Invalid {
 		return store.District{}, &store.CorruptError{District: r.Name, Why: InvalidColumn("district.last_at")}
 	}
 
-	// Each case has a summary row for lists and reports. Edition is the lowest version number among those summaries,
-	// and 0 tells the engine that there are none. If a summary really has version 0, report -1 instead, so that the
-	// engine still recomputes it. AgainAt is NULL only if there is no summary.
+	// Each case has a summary row for lists and reports. A summary's edition is the version of the code and calendar
+	// that computed it, and the engine recomputes older editions. r.Edition is the district's lowest edition.
+	//
+	// The engine reads 0 as "no summaries", so report a real edition 0 as -1. AgainAt, the time at which to recompute a
+	// summary, is NULL only if there is no summary.
 	edition := r.Edition
 	if hasSummary := r.AgainAt.NotNull; hasSummary && edition == 0 {
 		edition = -1

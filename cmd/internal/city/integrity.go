@@ -9,10 +9,13 @@ import (
 )
 
 // integrityScenarios are the scenarios in which an office treats the applicant improperly. The office requests
-// documents late or repeatedly, or fails to apologise properly for a delay.
+// documents late or repeatedly, or fails to apologise properly for a delay. The columns are:
 //
-// Each row gives a detection rule, a script of misconduct that the rule should report, and a lawful script that it
-// should not. Then come a test for suitable procedures, and other rules that may also report the misconduct.
+//   - the detection rule under test;
+//   - a script of misconduct, which the rule should report;
+//   - a lawful script, which the rule should not report;
+//   - a function that selects the procedures in which the scripts can run;
+//   - other rules that may also report the misconduct.
 var integrityScenarios = []scenario{
 	{"improper-supplement", askLate, askOnce, offers(requestsSupplement), []string{"passed-on"}},
 	{"improper-supplement", askAtDeadline, askOnce, offers(requestsSupplement), []string{"passed-on"}},

@@ -37,7 +37,10 @@ func (p *process) scheduleApplication(at site, d delay, f application, script fu
 
 // withdrawAndRefile simulates misconduct: an office gets rid of a case before it becomes late. An officer leaves the
 // case untouched until it is nearly due, and the office then records a withdrawal. The applicant applies again a few
-// days later. The engine is expected to report buck-passing on the new case, and to blame the officer's unit.
+// days later.
+//
+// The script ends by recording what the engine should report on the new case: a "passed-on" (buck-passing) finding that
+// blames the officer's unit.
 func withdrawAndRefile(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDaysLeft() && p.canMake(withdraws) })
 	tookOn, officer := p.city.now, p.latest.Assignee.Officer

@@ -209,7 +209,8 @@ func (p *process) stepTimes(end time.Time) (steps []*stepTime) {
 
 	for i, t := range steps {
 		kind := t.stays[0].step.kind
-		// Work without a limit of its own is measured against what the earlier steps left of the case's time.
+		// Some work has no time limit of its own, and workInRest never has. Its budget is the case's total time, less
+		// the time taken by the earlier steps.
 		if kind == workInRest || (kind == work && t.allowed == noLimit) {
 			t.allowed = p.restOfTotal(t, steps[:i])
 		}

@@ -46,8 +46,8 @@ func (a Adoption) HasEnded(at time.Time) bool {
 func (a Adoption) IsInForce(at time.Time) bool { return !a.From.After(at) && !a.HasEnded(at) }
 
 // Covers reports whether the adoption (a decision to use a procedure version or a calendar) applies to a district,
-// regardless of dates. The adoption must have been recorded by whoever decides for the district; see
-// [State.StandardOwner].
+// regardless of dates. Covers does not check who made the decision. The caller must take the adoption from whoever
+// decides for the district, such as its province; see [State.StandardOwner].
 //
 // If the adoption lists districts, it applies to those, and to their predecessors and successors in a merger. Otherwise
 // a calendar applies to every district, and a procedure version applies to every ward (a member of the province that is

@@ -98,9 +98,9 @@ func (o *organisations) rangeObjection(file *checkedFile, district *configlog.St
 // checkRange returns an error if a district file changes the calendar's date range in a way that could leave cases
 // without due dates; see rangeObjection. It checks the file's district and every district merged into it.
 //
-// Nobody can correct a file that is loaded at server start or on a scheduled date. checkRange then adds a warning
-// instead, and changes the file to keep the district's current base calendar. That is not possible for a member of a
-// province, so its file is always refused.
+// If the file is loaded at server start or on a scheduled date, nobody is present to fix an error. checkRange then only
+// adds a warning, and changes the file to keep the shared calendar that the district uses now. A member of a province
+// must use the province's calendar, so its file is always refused.
 func (o *organisations) checkRange(file *checkedFile) error {
 	for _, district := range append([]string{file.District}, o.allContinued(file.File)...) {
 		state := o.configLog(district)
@@ -121,8 +121,9 @@ func (o *organisations) checkRange(file *checkedFile) error {
 		if err := file.conflict("calendar", why); err != nil {
 			return err
 		}
-		// The kept calendar has a different range, so restore any omitted days that were outside the range of the
-		// file's calendar.
+		// The load is unattended, so file.conflict has only warned, and the current calendar stays. That calendar
+		// covers other dates than the file's. Keep the district's closures and extra working days on those dates too,
+		// even if the file omits them.
 		if err := o.keepDays(file, new(state.LatestCalendar().Data())); err != nil {
 			return err
 		}

@@ -53,10 +53,11 @@ var severity = map[casefile.OriginalDueStatus]int{
 }
 
 // OriginalDue returns the due date that the applicant was promised before any postponements, and whether the office met
-// it. It returns nil for a child case, and for a case that has never had a due date. It does not need h.Relatives.
+// it. It returns nil for a child case, and for a case that has never had a due date. The related cases (h.Relatives)
+// need not be loaded.
 //
-// A case with several timers has one original due date for each timer. OriginalDue then returns the most seriously
-// missed date. If none was missed, it returns the date that falls last.
+// A case with several timers has one original due date for each timer. OriginalDue then returns the missed date with
+// the worst Status, as ranked by [severity]. If none was missed, it returns the date that falls last.
 func (h *History) OriginalDue() (shown *OriginalDue) {
 	if h.Case.Parent.Case != "" {
 		return nil

@@ -171,10 +171,11 @@ func (w breakdownWriter) howRequestsDivide(wait *attribution.Row) (sentences []s
 // howPartiesDivide returns sentences that explain how the overrun (time over budget) of a step was divided among the
 // parties that had the case. There is one sentence for each rule that affected the division.
 //
-// The overrun is charged to three kinds of time, in this order:
+// The parties' time in the step falls into three groups. Each group absorbs as much of the overrun as it can, in this
+// order:
 //
-//   - unusable: nobody was available to do the work, or a unit head has ruled on the time;
-//   - passed: other time before the case was last passed on within the step;
+//   - unusable: nobody was available to do the work, or a unit head has excused the time or charged it to a unit;
+//   - passed: other time before the case was last forwarded or released within the step;
 //   - kept: the rest.
 func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []string) {
 	unusable, passed, kept := row.Weights()

@@ -154,10 +154,10 @@ func (a *audit) referenceCalendar(first *calendar.Calendar) *calendar.Calendar {
 }
 
 // changedDates compares two calendars. It returns, in order, the working days of the old calendar that the new calendar
-// closes or gives different hours.
+// closes or gives different hours. It ignores dates before the new calendar begins.
 //
 // Two settings affect every working day: the time zone, and whether a due date on a closed day rolls forward. If either
-// differs, all the working days are returned.
+// differs, every working day counts as changed.
 func changedDates(before, after *calendar.Calendar) []calendar.Date {
 	was := before.Data()
 	is := after.Data()

@@ -15,12 +15,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// refilingActs detects an application that may have been filed again without a link to its earlier case. That can hide
-// lateness, or another office's objection.
+// refilingActs detects an application that may have been filed again without a link to its earlier case. An office
+// could refile to get more time, or to get rid of another office's objection.
 //
 // When a case is opened, the engine records which existing cases resemble it. refilingActs examines those cases in
-// their current state. It returns an action for the audit to report wherever the office could have gained by the
-// refiling. No officer is named, because an honest refiling looks the same.
+// their current state. It returns one item for the audit's report (an act) for each case whose refiling would have
+// brought such a gain. No officer is named, because an honest refiling looks the same.
 func (ca *caseAudit) refilingActs() ([]act, error) {
 	if ca.c.IsDuplicate() { // voided as a duplicate, so its due date was never used
 		return nil, nil

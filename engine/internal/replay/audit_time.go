@@ -151,12 +151,12 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	return failed(auditview.CheckOrder, a.entryDiscrepancy(leaf, why))
 }
 
-// brokenCheckpointOver helps to detect a forged entry that claims to have survived a database restore. A checkpoint (a
-// signed hash of the log) is broken if a restore lost its last entries, because its hash can no longer be verified. It
-// still shows that the surviving entries existed when the auditor received it.
+// brokenCheckpointOver returns the oldest broken checkpoint whose surviving entries include the given log position, or
+// nil if there is none. A checkpoint is a signed hash of the log. It is broken if a database restore lost its last
+// entries, so that the hash cannot be verified.
 //
-// The result is the oldest broken checkpoint whose surviving entries include the given log position, or nil if there is
-// none.
+// The surviving entries must still have existed when the auditor received the checkpoint. The caller reports an entry
+// with a later date as forged.
 func (a *audit) brokenCheckpointOver(position int64) *heldCheckpoint {
 	for _, s := range a.times.broken {
 		if position <= s.survived {

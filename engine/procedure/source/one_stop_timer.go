@@ -15,8 +15,10 @@ import (
 // This file holds the part of the [oneStop] template that adds the timer for the whole case.
 
 // addTimer adds the timer named "legal", which counts the total time allowed for a case. The timer starts at the first
-// step whose time counts, and stops when the result or refusal is ready for collection. It does not run while the
-// applicant is asked for missing documents. It restarts from zero if a wrong result must be redone.
+// step that does not pause it, and ends when the result or refusal is ready for collection.
+//
+// The timer does not run while the applicant must supply missing documents. It normally restarts from zero once they
+// arrive. It also restarts from zero if a wrong result must be redone.
 func (x *expansion) addTimer() {
 	timer := procedure.TimerDef{
 		Name:   legalTimer,

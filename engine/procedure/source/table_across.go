@@ -95,12 +95,14 @@ func (t *Table) readClasses(root *node) {
 	}
 }
 
-// putClasses writes the table's classes of districts, and their time limits, into the YAML tree root. rows holds the
-// YAML entry for each element of t.Steps. Removing a class from the table also removes its limits from the file. Limits
-// for a class that the file never declared are left alone, because the table does not show them.
+// putClasses copies the classes of districts, and their time limits, from the editor's table into a procedure file's
+// YAML tree. A class is a category of districts, such as "remote", that has its own time limits. The rows parameter
+// holds the YAML entry for each element of t.Steps.
+//
+// If the user has removed a class, putClasses deletes that class and its limits from the file.
 func (t *Table) putClasses(root *node, rows []pair) {
 	declared := cmp.Or(root.get("classes"), &node{kind: mapNode, flow: true})
-	removed := slices.Clone(declared.pairs) // the loop deletes the classes that are kept
+	removed := slices.Clone(declared.pairs) // starts with every class; the loop takes out those still in the table
 
 	for _, class := range t.Classes {
 		if tidy(class.Title) == "" { // a blank row, or a class that was removed by clearing its title
@@ -126,7 +128,8 @@ func (t *Table) putClasses(root *node, rows []pair) {
 
 	for _, class := range removed {
 		declared.put(class.key.text, nil)
-		for _, owner := range mapsWithNeeds(root) { // the file and its steps, which can each have within_in
+		// the top level and each step; these maps also hold the limits per class
+		for _, owner := range mapsWithNeeds(root) {
 			putClassTime(owner, class.key.text, "")
 		}
 	}

@@ -36,8 +36,8 @@ func New(s *snapshot.Snapshot, findOfficer FindOfficer) Checker {
 }
 
 // CheckCaller validates the caller's identity at the start of an API call. It returns ErrUnauthenticated if no caller
-// is named. If the caller is a service (an external program), CheckCaller also checks that the service may act as it
-// claims, for example on behalf of an officer.
+// is named, unless the call comes from the server's operator. If the caller is a service (an external program),
+// CheckCaller also checks that the service may act as it claims, for example on behalf of an officer.
 func (c *Checker) CheckCaller(ctx context.Context) error {
 	isNamed := c.Who.Officer != ""
 	if c.Who.Service != nil {

@@ -28,14 +28,14 @@ func (b *builder) collectTakenIn(ctx context.Context, district string) error {
 	return b.collectProjected(ctx, district, ids)
 }
 
-// takenInIDs returns the ids of the cases that other districts' front desks received for one district. The log
-// parameter names the district that stores the cases, and receivers lists the districts of the desks.
+// takenInIDs returns the ids of the cases that other districts' front desks received on behalf of one district. The log
+// parameter names that district, whose log stores the cases. The receivers parameter lists the districts of the desks.
 //
 // If the query asks only for open cases, or for a range of opening times, takenInIDs drops the cases that cannot match.
 func (b *builder) takenInIDs(ctx context.Context, log string, receivers []string) ([]uuid.UUID, error) {
 	filter := store.SummaryQuery{District: log, Opened: store.TimeRange(b.query.Opened)}
 	filter.Received = store.TimeRange(b.received)
-	if b.query.Open || b.query.Mine != "" { // a worklist includes only open cases from other districts
+	if b.query.Open || b.query.Mine != "" { // an officer's worklist (Mine) shows these cases only while they are open
 		filter.Status = store.Open
 	}
 	isFiltered := filter.Status == store.Open || b.query.Opened != view.TimeRange{}

@@ -90,8 +90,11 @@ func (f *Finder) latestIn(ctx context.Context, first store.Key, logs []string) (
 	return first, nil
 }
 
-// withArrivals extends a lookup by client-chosen key to applications that were transferred into the districts listed in
-// logs. It adds their cases to found. If an application has several cases there, only the latest is kept.
+// withArrivals adds transferred cases to the result of a lookup by key. The key is the reference that a client chose
+// when it filed an application. The logs parameter lists the districts to search.
+//
+// A transfer opens a new case in the receiving district, so one application can have several cases. If withArrivals
+// finds any transferred case, it keeps only the latest case of each application.
 func (f *Finder) withArrivals(ctx context.Context, key string, found []store.Key, logs []string) ([]store.Key, error) {
 	arrivals, err := f.Arrivals(ctx, key, logs)
 	if err != nil {

@@ -176,13 +176,12 @@ func firstLost(before, after []*procedure.Transition) *procedure.Transition {
 	return nil
 }
 
-// findLeave checks whether any of the given periods of leave would hold up the case. If an officer has claimed the
-// case, that officer's leave holds it up. An unclaimed case is held up only if no colleague can do the absent officer's
-// work.
+// findLeave returns a period of leave that would hold up the case, or nil if there is none. If an officer has claimed
+// the case, that officer's leave holds it up. An unclaimed case is held up if the leave blocks a transition, or leaves
+// nobody present in the assigned role.
 //
-// The found result is the period that holds up the case, or nil. The blocked result is a transition that none of the
-// remaining officers could take when that period begins, or nil. If several periods qualify, one that blocks a
-// transition is preferred.
+// A transition is blocked if the absent officer could take it, but none of the remaining officers can. findLeave
+// prefers a period that blocks a transition, and then returns that transition too.
 func (s step) findLeave(
 	leaves []organisation.Leave, zone calendar.Zone,
 ) (found *organisation.Leave, blocked *procedure.Transition) {
