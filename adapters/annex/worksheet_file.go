@@ -231,6 +231,10 @@ func parseRecords(records [][]string) (*Worksheet, error) {
 // names may be in Vietnamese or English.
 func checkHeading(cells []string) error {
 	for i, name := range markColumns {
+		// Worksheets from releases before 0.7.0 call this column "doubt", and offices keep them with their answers.
+		if name == "question" && i < len(cells) && cells[i] == "doubt" {
+			continue
+		}
 		if i >= len(cells) || headingWords.english(cells[i]) != name {
 			cell := string(rune('A'+i)) + "1"
 			wanted := i18n.Text{VI: headingWords.vietnamese(name), EN: name}

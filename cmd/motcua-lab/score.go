@@ -27,7 +27,7 @@ type indicatorScore struct {
 	Planted  int `json:"planted"`
 	Controls int `json:"twins"`
 	// Ambiguous is the number of labels that may or may not be misconduct. They affect neither Precision nor Recall.
-	Ambiguous int `json:"doubtful"`
+	Ambiguous int `json:"ambiguous"`
 	// Found is TruePositives + FalsePositives.
 	Found          int `json:"found"`
 	TruePositives  int `json:"true_positives"`
