@@ -260,9 +260,9 @@ func (s *sample) guessTime(column int) {
 	}
 }
 
-// hasShorterLimits compares the time limits in two columns, row by row. It reports whether the first column's limit is shorter
-// more often than it is longer. Rows in which either limit is zero are ignored, because zero means that no separate
-// limit applies.
+// hasShorterLimits compares the time limits in two columns, row by row. It reports whether the first column's limit is
+// shorter more often than it is longer. Rows in which either limit is zero are ignored, because zero means that no
+// separate limit applies.
 func (s *sample) hasShorterLimits(column, other int) bool {
 	otherUnit := unitOfHeading(s.heading.cell(other))
 	unit := cmp.Or(unitOfHeading(s.heading.cell(column)), otherUnit)

@@ -302,9 +302,9 @@ func allAmounts(text string) []amount {
 	return list
 }
 
-// hasConflictingAmount reports whether text contains a duration that conflicts with the duration that was parsed from it. For
-// example, "2 days (20 hours)" has a conflict, because 2 days are 16 working hours. The parts of a sum, such as "1 day
-// 4 hours", do not conflict.
+// hasConflictingAmount reports whether text contains a duration that conflicts with the duration that was parsed from
+// it. For example, "2 days (20 hours)" has a conflict, because 2 days are 16 working hours. The parts of a sum, such as
+// "1 day 4 hours", do not conflict.
 func hasConflictingAmount(text string, a amount) bool {
 	differs := func(other amount) bool { return other.minutes() != a.minutes() }
 	return slices.ContainsFunc(allAmounts(text), differs) && !compound().MatchString(inDigits(text))

@@ -206,8 +206,8 @@ func (c *checker) checkCutRows() {
 	}
 }
 
-// continuesStep reports whether the row e looks like the second half of a step that a page break has split. Such a row has
-// no number and starts in lower case, and at most one of the two halves has a time limit.
+// continuesStep reports whether the row e looks like the second half of a step that a page break has split. Such a row
+// has no number and starts in lower case, and at most one of the two halves has a time limit.
 func continuesStep(e, step *entry) bool {
 	initial, _ := utf8.DecodeRuneInString(e.duty)
 	lacksTime := e.time() == "" || step.time() == ""

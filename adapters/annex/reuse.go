@@ -230,8 +230,8 @@ func (t *table) formerActor(key string) *entry {
 	return t.amends.table.actors[key]
 }
 
-// overrideRole makes one step keep the office and role that it had in the previous import, as an exception to what other
-// steps get.
+// overrideRole makes one step keep the office and role that it had in the previous import, as an exception to what
+// other steps get.
 //
 // A step without its own office and role takes them from a row of KindActor, which all tables in the worksheet share.
 // The actor parameter is that row now, and the former parameter is that row in the previous import. If the two differ,

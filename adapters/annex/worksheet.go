@@ -127,7 +127,9 @@ func (w *Worksheet) Records() [][]string {
 		if r.Line != 0 {
 			line = strconv.Itoa(r.Line)
 		}
-		marks := []string{line, r.Key, string(r.Kind), r.At, r.Owner, ticks[r.Decides], r.Issues, ticks[r.IsChecked], r.Question}
+		marks := []string{
+			line, r.Key, string(r.Kind), r.At, r.Owner, ticks[r.Decides], r.Issues, ticks[r.IsChecked], r.Question,
+		}
 		records = append(records, slices.Concat(marks, r.Cells, make([]string, width-len(r.Cells))))
 	}
 	return records

@@ -35,8 +35,8 @@ func ParsePublicURL(address string) (*url.URL, bool) {
 	return u, isWeb && !hasExtras && isCleanPath && basePath.MatchString(u.EscapedPath())
 }
 
-// prepareRequest prepares an incoming request for the handlers, and returns the modified copy. It assigns a request ID, and
-// sets RemoteAddr to the client's IP address, looking past trusted proxies.
+// prepareRequest prepares an incoming request for the handlers, and returns the modified copy. It assigns a request ID,
+// and sets RemoteAddr to the client's IP address, looking past trusted proxies.
 //
 // If the server is hosted under a path prefix (s.base), such as "/motcua", arrive also removes that prefix from the
 // path, unless a proxy has already done so.

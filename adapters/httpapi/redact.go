@@ -135,7 +135,8 @@ func isDeclared(machine *procedure.Machine, name string) bool {
 		return false
 	}
 
-	isBuiltIn := !journal.BuiltinTitle(name).IsZero() || slices.Contains(builtInKeys, name) || name == procedure.OpenEvent
+	isBuiltIn := !journal.BuiltinTitle(name).IsZero() || slices.Contains(builtInKeys, name) ||
+		name == procedure.OpenEvent
 	isInWorkflow := machine.State(name) != nil || machine.Event(name) != nil ||
 		machine.Timer(name) != nil || machine.Role(name) != nil
 	isInForm := machine.Document(name) != nil || machine.Field(name) != nil

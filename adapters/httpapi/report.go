@@ -84,5 +84,7 @@ func (c *call) showCheckpoint(
 		ConfigLogSince int64 `query:"config_log_since" minimum:"0" doc:"The size of the configuration log in an earlier checkpoint. The response then includes a proof that the configuration log still begins with those records"`
 	},
 ) (audit.Checkpoint, error) {
-	return c.checkpointer.Checkpoint(c.ctx(), in.District, audit.CheckpointSizes{Entries: in.Since, Records: in.ConfigLogSince})
+	return c.checkpointer.Checkpoint(
+		c.ctx(), in.District, audit.CheckpointSizes{Entries: in.Since, Records: in.ConfigLogSince},
+	)
 }

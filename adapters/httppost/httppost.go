@@ -294,8 +294,8 @@ func parseSecret(secret string) ([]byte, error) {
 	return key, nil
 }
 
-// sanitiseError converts the error from a failed HTTP request into a translatable message for the user who configured the
-// URL. The message omits IP addresses, so that it does not reveal details of the network.
+// sanitiseError converts the error from a failed HTTP request into a translatable message for the user who configured
+// the URL. The message omits IP addresses, so that it does not reveal details of the network.
 func sanitiseError(err error) error {
 	if refusal, ok := errors.AsType[*addressError](err); ok {
 		return refusal

@@ -251,9 +251,9 @@ func (s *Store) ifSameTables(statement string) string {
 	return statement
 }
 
-// handleReplacedTables is called when an operation finds that the database's tables have been replaced, as by restoring a dump. It
-// runs [Store.CheckServer], so that the engine can recover. It always returns an error that wraps errReconnecting,
-// which the operation should pass on to its caller.
+// handleReplacedTables is called when an operation finds that the database's tables have been replaced, as by restoring
+// a dump. It runs [Store.CheckServer], so that the engine can recover. It always returns an error that wraps
+// errReconnecting, which the operation should pass on to its caller.
 func (s *Store) handleReplacedTables(ctx context.Context) error {
 	if err := s.CheckServer(ctx); err != nil && !errors.Is(err, errReconnecting) {
 		return fmt.Errorf("%w: %s", errReconnecting, err.Error())

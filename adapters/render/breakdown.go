@@ -104,7 +104,8 @@ func (t *breakdownTable) addSteps(steps []view.BreakdownRow, indent string, lang
 		t.rows.Row(indent+truncate(step.Title, 44), used, allowed, overrun)
 
 		for _, charge := range step.Charges {
-			t.addLine(inside + "→ " + charge.Party.Title + ": " + breakdownHours(charge.Seconds, lang) + " — " + charge.Why)
+			t.addLine(inside + "→ " + charge.Party.Title + ": " +
+				breakdownHours(charge.Seconds, lang) + " — " + charge.Why)
 		}
 		if step.Note != "" {
 			t.addLine(inside + step.Note)

@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// writeFindingGroup prints the details below a case's most serious finding (a suspicious pattern in its journal), which the
-// caller has already printed. The details are the case's other findings, the explanations given so far, and the parties
-// that have yet to explain.
+// writeFindingGroup prints the details below a case's most serious finding (a suspicious pattern in its journal), which
+// the caller has already printed. The details are the case's other findings, the explanations given so far, and the
+// parties that have yet to explain.
 func (p *Printer) writeFindingGroup(item *view.FindingGroup, indent string, at calendar.Zone) {
 	if len(item.Also) > 0 {
 		p.Line("%s%s %s", indent, p.Tr("related findings:"), strings.Join(item.Also, "; "))

@@ -71,8 +71,9 @@ func procedureCell(c *view.Case) string {
 	return truncate(c.Title, 40) + textIf(c.Subject != "", ": "+truncate(c.Subject, 40))
 }
 
-// worklistRows returns the table for an officer's worklist, starting with its heading. The list can include cases that went
-// to a colleague automatically (view.WhyReturned). The officer may take these over but need not, so they come last.
+// worklistRows returns the table for an officer's worklist, starting with its heading. The list can include cases that
+// went to a colleague automatically (view.WhyReturned). The officer may take these over but need not, so they come
+// last.
 func (p *Printer) worklistRows(list []view.ListedCase) [][]string {
 	rows := [][]string{{
 		p.Tr("DUE"), p.Tr("CASE"), p.Tr("PROCEDURE"), p.Tr("DUTY"), p.Tr("WHY"),

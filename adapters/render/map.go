@@ -238,8 +238,8 @@ func (s *mapSubject) casesURL(query view.Query) string {
 	return s.CasesURL(query)
 }
 
-// transitionsLink turns a count on the flowchart, such as "5 times", into a link to the cases that were counted. The text
-// parameter is the label, and transitions is the number in it. The query selects the cases.
+// transitionsLink turns a count on the flowchart, such as "5 times", into a link to the cases that were counted. The
+// text parameter is the label, and transitions is the number in it. The query selects the cases.
 //
 // A case can make the same transition twice, so the list may be shorter than the count. The label then becomes "5 times
 // in 3 cases". If the count is 0, or the map is drawn without links, the label is returned without a URL.
@@ -428,7 +428,9 @@ func (s *mapSubject) ending(state *procedure.State) MapLink {
 		return MapLink{Text: title}
 	}
 
-	count := s.countTransitions(func(_ string, transition report.MapTransition) bool { return transition.To == state.Name })
+	count := s.countTransitions(func(_ string, transition report.MapTransition) bool {
+		return transition.To == state.Name
+	})
 	link := s.transitionsLink(fmt.Sprint(count), count, view.Query{Report: view.ReportFilter{To: state.Name}})
 	link.Text = fmt.Sprintf("%s (%s)", title, link.Text)
 	return link

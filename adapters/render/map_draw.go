@@ -198,7 +198,8 @@ func (d *pathDrawing) drawLine(line mapLine) {
 	class := "m-onward"
 	thickness := d.thickness(line.count)
 	if !line.isNext {
-		class = cmp.Or(textIf(line.SendsBack, "m-return"), "m-jump") + textIf(d.hasTransitions() && line.count == 0, " m-unused")
+		class = cmp.Or(textIf(line.SendsBack, "m-return"), "m-jump") +
+			textIf(d.hasTransitions() && line.count == 0, " m-unused")
 	}
 	if !line.isNext && !d.hasTransitions() {
 		thickness = bareJump

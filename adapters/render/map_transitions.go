@@ -116,7 +116,9 @@ func (t transitionTable) stepGroup(step procedure.Step) TransitionGroup {
 
 // sharedRow returns the table row for a transition that a procedure declares once for all steps, under the key
 // "everywhere". The row names any steps that are excepted. If every step is excepted, ok is false.
-func (t transitionTable) sharedRow(shared procedure.TransitionDef, steps []procedure.Step) (row TransitionRow, ok bool) {
+func (t transitionTable) sharedRow(
+	shared procedure.TransitionDef, steps []procedure.Step,
+) (row TransitionRow, ok bool) {
 	var except []string
 	for _, step := range steps {
 		switch {
@@ -135,7 +137,9 @@ func (t transitionTable) sharedRow(shared procedure.TransitionDef, steps []proce
 }
 
 func (t transitionTable) row(transition view.Transition) TransitionRow {
-	row := TransitionRow{Title: transition.Title.In(t.Lang), Conditions: strings.Join(t.transitionNotes(transition), "; ")}
+	row := TransitionRow{
+		Title: transition.Title.In(t.Lang), Conditions: strings.Join(t.transitionNotes(transition), "; "),
+	}
 	if len(transition.Branches) == 1 {
 		row.Targets = []string{strings.TrimSpace(t.target(transition.Branches))}
 	} else {

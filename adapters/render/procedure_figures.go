@@ -47,7 +47,8 @@ func (p *Printer) writeStepFigures(steps []report.MapStep) {
 
 		rows.Row(step.Number+" "+truncate(step.Title, 36),
 			FormatCount(step.Here), FormatCount(step.ResultOverdue), FormatCount(step.StepLate), FormatCount(step.Measured),
-			p.stepTime(step.MedianSeconds), p.stepTime(step.P90Seconds), p.stepTime(step.AllowedSeconds), p.stepTime(overrun))
+			p.stepTime(step.MedianSeconds), p.stepTime(step.P90Seconds),
+			p.stepTime(step.AllowedSeconds), p.stepTime(overrun))
 	}
 	p.Table("", 1, rows...)
 }

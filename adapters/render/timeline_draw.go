@@ -117,7 +117,9 @@ func (d *drawing) chooseLanes() {
 	}
 	if len(all) > d.maxLanes {
 		slices.SortStableFunc(kept, func(i, j int) int {
-			return cmp.Or(rank(i)-rank(j), cmp.Compare(all[j].Overrun, all[i].Overrun), cmp.Compare(all[j].Used, all[i].Used))
+			return cmp.Or(
+				rank(i)-rank(j), cmp.Compare(all[j].Overrun, all[i].Overrun), cmp.Compare(all[j].Used, all[i].Used),
+			)
 		})
 		kept = kept[:d.maxLanes-1] // reserve the last lane for "Others"
 	}

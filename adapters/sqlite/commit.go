@@ -160,9 +160,9 @@ func (b *batch) cachedDistrict(name string) (*districtRow, error) {
 	return &district, nil
 }
 
-// findEarlierCommit detects a change that has already been committed, as when a caller retries a command. It returns the journal
-// entry that the first attempt wrote, which has the same command ID. It returns nil if the ID is new, or if the change
-// has no command ID.
+// findEarlierCommit detects a change that has already been committed, as when a caller retries a command. It returns
+// the journal entry that the first attempt wrote, which has the same command ID. It returns nil if the ID is new, or if
+// the change has no command ID.
 func (b *batch) findEarlierCommit(change *store.Change, district *districtRow) (*store.Record, error) {
 	command := change.Command()
 	if command == uuid.Nil {

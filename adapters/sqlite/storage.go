@@ -85,9 +85,9 @@ func (s *Store) checkSchema(ctx context.Context) error {
 	return nil
 }
 
-// expectedSchema returns the schema that a database should have, by running the migrations on an empty database in memory.
-// The applied parameter is the number of migrations to run. It may be less than the total, because a file that is
-// opened read-only is not migrated.
+// expectedSchema returns the schema that a database should have, by running the migrations on an empty database in
+// memory. The applied parameter is the number of migrations to run. It may be less than the total, because a file that
+// is opened read-only is not migrated.
 func expectedSchema(ctx context.Context, steps sqlstore.Migrations, applied int64) ([]schemaObject, error) {
 	if err := sqlstore.CheckVersion(applied, steps.Count()); err != nil {
 		return nil, err

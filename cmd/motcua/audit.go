@@ -253,7 +253,9 @@ func openCheckpoints(dir string) (checkpoint.Archive, error) {
 // receivedUntil implements the flag --until of `motcua audit replay`. It filters the saved checkpoints (signed hashes
 // of the logs), and hides those that the auditor received after the given time. This lets the auditor check an older
 // copy of the database, which cannot match newer checkpoints. It returns an error if no checkpoint remains.
-func (a *app) receivedUntil(ctx context.Context, checkpoints checkpoint.Archive, until string) (checkpoint.Archive, error) {
+func (a *app) receivedUntil(
+	ctx context.Context, checkpoints checkpoint.Archive, until string,
+) (checkpoint.Archive, error) {
 	if checkpoints == nil {
 		return nil, cli.MissingFlag("--checkpoints")
 	}

@@ -207,7 +207,9 @@ func (w *witness) take(ctx context.Context, from checkpointSource) error {
 //
 // A checkpoint that contradicts the last saved checkpoint does not cause an error. It is saved as evidence, and the
 // Status of the result reports the contradiction.
-func takeCheckpoint(ctx context.Context, from checkpointSource, archive folder.Checkpoints, district string) (checkpoint.Witnessed, error) {
+func takeCheckpoint(
+	ctx context.Context, from checkpointSource, archive folder.Checkpoints, district string,
+) (checkpoint.Witnessed, error) {
 	last, err := archive.Last(district) // zero if the district has no saved checkpoint
 	if err != nil {
 		return checkpoint.Witnessed{}, err
@@ -235,8 +237,8 @@ func takeCheckpoint(ctx context.Context, from checkpointSource, archive folder.C
 // enough for the checkpoints of all districts in a country.
 const maxCheckpointText = 8 << 20
 
-// saveFromFiles reads checkpoints (signed hashes of a district's logs) from the given files, saves them in w.folder, and
-// prints the results. If any file cannot be read or parsed, nothing is saved.
+// saveFromFiles reads checkpoints (signed hashes of a district's logs) from the given files, saves them in w.folder,
+// and prints the results. If any file cannot be read or parsed, nothing is saved.
 func (w *witness) saveFromFiles(files []string) error {
 	var checkpoints []checkpoint.Signed
 	for _, name := range files {
@@ -316,7 +318,9 @@ func (s checkpointServer) Logs(ctx context.Context) (doc audit.CheckpointedLogs,
 	return doc, err
 }
 
-func (s checkpointServer) Checkpoint(ctx context.Context, district string, since audit.CheckpointSizes) (doc audit.Checkpoint, err error) {
+func (s checkpointServer) Checkpoint(
+	ctx context.Context, district string, since audit.CheckpointSizes,
+) (doc audit.Checkpoint, err error) {
 	query := url.Values{
 		"since":            {strconv.FormatInt(since.Entries, 10)},
 		"config_log_since": {strconv.FormatInt(since.Records, 10)},

@@ -18,8 +18,8 @@ func init() {
 	cobra.MousetrapHelpText = "" // otherwise cobra exits when the program is started by a double click
 }
 
-// runWithoutSubcommand handles a run of motcua without a subcommand. If the program was started by a double click, it runs
-// the server. Otherwise it prints the help.
+// runWithoutSubcommand handles a run of motcua without a subcommand. If the program was started by a double click, it
+// runs the server. Otherwise it prints the help.
 func (a *app) runWithoutSubcommand(cmd *cobra.Command) error {
 	// Finder starts a program by its absolute path, which people rarely type.
 	startedByFinder := runtime.GOOS == "darwin" && filepath.IsAbs(os.Args[0])

@@ -49,8 +49,8 @@ func addCensus(ctx context.Context, operator *engine.Client, city *report.City) 
 	return nil
 }
 
-// countOpenByStatus counts how many of a district's open cases are being worked on, waiting or suspended, and stores the
-// counts in district. It counts only applications, and not the requests that offices send to each other.
+// countOpenByStatus counts how many of a district's open cases are being worked on, waiting or suspended, and stores
+// the counts in district. It counts only applications, and not the requests that offices send to each other.
 func countOpenByStatus(district *report.DistrictCount, open []view.ListedCase) {
 	var working, waiting, suspended int
 	for _, c := range open {

@@ -103,8 +103,8 @@ func proceduresInFolder() (found []*procedure.Definition) {
 	return found
 }
 
-// newStarterCommand builds a "new NAME" subcommand that writes a starter file, such as `motcua procedure new`. The short
-// parameter is the subcommand's one-line help.
+// newStarterCommand builds a "new NAME" subcommand that writes a starter file, such as `motcua procedure new`. The
+// short parameter is the subcommand's one-line help.
 //
 // The file's content depends on the country, which is inferred from a working calendar. The subcommand uses the
 // calendar named by --calendar, or else a calendar in the current folder, or else Viet Nam's. If neither the country

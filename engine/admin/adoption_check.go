@@ -45,8 +45,8 @@ func (x *adopter) checkStandard(ctx context.Context, std *standard) error {
 	return nil
 }
 
-// checkNotSuperseded refuses a request to put one procedure version in force, if a higher version would override it in every
-// district. The caller probably wants to roll back, which requires withdrawing the higher version instead.
+// checkNotSuperseded refuses a request to put one procedure version in force, if a higher version would override it in
+// every district. The caller probably wants to roll back, which requires withdrawing the higher version instead.
 //
 // It is called once for each affected province or independent district, and stores its finding in std.hidesSubject. It
 // refuses the request only when that field is true for all of them.

@@ -81,7 +81,9 @@ func (doc *DistrictEffect) warnOfDropped(lang i18n.Lang) {
 		strings.Join(dropped, ", "))
 	doc.Warnings = append(doc.Warnings, warning.In(lang))
 	doc.Cautions = append(doc.Cautions, warning)
-	doc.Diagnostics = append(doc.Diagnostics, source.Diagnostic{Diagnostic: procedure.Diagnostic{Warning: true}, Message: warning})
+	doc.Diagnostics = append(doc.Diagnostics, source.Diagnostic{
+		Diagnostic: procedure.Diagnostic{Warning: true}, Message: warning,
+	})
 }
 
 // checkJoining inspects the simulated effect of making a district a member of its province. It returns ErrInvalid if

@@ -83,7 +83,8 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, d
 	if first >= 0 {
 		duplicate := source.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{l.Files[first].File, file}}
 		diags = append(diags, source.Diagnostic{
-			File: file, Line: 1, Col: 1, Diagnostic: procedure.Diagnostic{Code: "C40", Path: "version"}, Message: duplicate.Text(),
+			File: file, Line: 1, Col: 1, Diagnostic: procedure.Diagnostic{Code: "C40", Path: "version"},
+			Message: duplicate.Text(),
 		})
 		m = nil
 	}
@@ -99,7 +100,9 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, d
 func (l *Lint) add(f LintFile, diags source.Diagnostics) {
 	f.Diagnostics = []Diagnostic{}
 	for _, x := range diags {
-		f.Diagnostics = append(f.Diagnostics, Diagnostic{x.File, x.Line, x.Col, x.Path, x.Code, x.Warning, x.Text(), x.Cause})
+		f.Diagnostics = append(f.Diagnostics, Diagnostic{
+			x.File, x.Line, x.Col, x.Path, x.Code, x.Warning, x.Text(), x.Cause,
+		})
 	}
 
 	l.Files = append(l.Files, f)

@@ -160,9 +160,9 @@ func (f *vacancyFinder) isStaffed(org *organisation.View, units []string, need s
 	return len(units) > 0 && len(need.Staffing.VacantUnits(need.Role, units, atWork)) == 0
 }
 
-// violatesSeparation reports whether a separation-of-duties rule cannot be met with the available staff. Such a rule requires
-// different people to act in the roles need.ApartFrom and need.Role, for example to draft and to approve. The result is
-// true if both roles have staff, but no two different people can fill them.
+// violatesSeparation reports whether a separation-of-duties rule cannot be met with the available staff. Such a rule
+// requires different people to act in the roles need.ApartFrom and need.Role, for example to draft and to approve. The
+// result is true if both roles have staff, but no two different people can fill them.
 func (f *vacancyFinder) violatesSeparation(org *organisation.View, procedure string, need source.RoleNeed) bool {
 	if need.ApartFrom == "" {
 		return false

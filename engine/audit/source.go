@@ -133,7 +133,9 @@ func (s *storeSource) end(district string) store.District {
 
 func (s *storeSource) ConfigLog(district string) iter.Seq2[store.ConfigLogRecord, error] {
 	end := s.end(district).ConfigLog
-	return takeUntil(s.store.ConfigLog(s.ctx, district, 0), func(r store.ConfigLogRecord) bool { return r.Position > end })
+	return takeUntil(s.store.ConfigLog(s.ctx, district, 0), func(r store.ConfigLogRecord) bool {
+		return r.Position > end
+	})
 }
 
 // OtherConfigLog returns the configuration of another district that an audited case refers to, or nil if it cannot be

@@ -137,7 +137,8 @@ func (c *Case) rememberOfficer(e *journal.Entry) {
 	// Losing the officer does not count while the case waits for the applicant, whom any officer at the counter may
 	// serve.
 	isWaiting := c.Wait == procedure.WaitsForApplicant || c.Supplied
-	mayDrop := e.Kind == journal.Released || e.Kind == journal.Reorganised || e.Kind == journal.Recomputed || e.Kind == journal.Excluded
+	mayDrop := e.Kind == journal.Released || e.Kind == journal.Reorganised ||
+		e.Kind == journal.Recomputed || e.Kind == journal.Excluded
 	isDropped := mayDrop && !isWaiting && c.Assignee.Officer != "" && e.Assignee.Officer == ""
 	if e.HeldBy == "" && !isDropped {
 		return

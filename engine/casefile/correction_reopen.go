@@ -268,7 +268,9 @@ func (c *Case) undoEnding(ch *Child) {
 	ch.WasReopened = true
 
 	// Allow the child's next ending to trigger the same automatic transitions again.
-	c.Fold.UsedTransitions = slices.DeleteFunc(c.Fold.UsedTransitions, func(m UsedTransition) bool { return m.Child == ch.ID })
+	c.Fold.UsedTransitions = slices.DeleteFunc(c.Fold.UsedTransitions, func(m UsedTransition) bool {
+		return m.Child == ch.ID
+	})
 }
 
 // restoreFieldValue sets the named field of c to its value in the given list. It removes the field from c if the list
@@ -310,9 +312,9 @@ func (c *Case) valuesNamed(others []journal.FieldValue) (values []journal.FieldV
 	return values
 }
 
-// saveRollbackSnapshot saves a snapshot of c just before c leaves a state in which it received answers from child cases. If one
-// of those children is reopened later, its answer no longer holds, and c can be rolled back to the snapshot. The
-// snapshot is stored in the Wait field of each of those children.
+// saveRollbackSnapshot saves a snapshot of c just before c leaves a state in which it received answers from child
+// cases. If one of those children is reopened later, its answer no longer holds, and c can be rolled back to the
+// snapshot. The snapshot is stored in the Wait field of each of those children.
 func (c *Case) saveRollbackSnapshot() {
 	var snapshot *Case // made only when needed, and shared by the children
 	for i := range c.Children {
@@ -332,8 +334,8 @@ func (c *Case) saveRollbackSnapshot() {
 	}
 }
 
-// correctRollbackSnapshots applies e, a correction or a migration, to the snapshots in [Child.Wait]. The case can be rolled back to
-// one of those snapshots if a child case is reopened.
+// correctRollbackSnapshots applies e, a correction or a migration, to the snapshots in [Child.Wait]. The case can be
+// rolled back to one of those snapshots if a child case is reopened.
 //
 // A correction of data is applied to the snapshots, so that a rollback does not bring the wrong values back. But some
 // entries make the snapshots' due dates wrong: a migration, a corrected time of receipt, or a change to any timer

@@ -57,9 +57,9 @@ func checkMigrationEntry(c *Case, e *journal.Entry) string {
 	return ""
 }
 
-// rewritesFinishedTimer reports whether the given change would rewrite the past of timer t. A migration to another version of
-// the procedure must not do that. A change rewrites the past if it clears an expiry, or if it alters the limit or due
-// date of an expired or stopped timer. The result is false if t is nil.
+// rewritesFinishedTimer reports whether the given change would rewrite the past of timer t. A migration to another
+// version of the procedure must not do that. A change rewrites the past if it clears an expiry, or if it alters the
+// limit or due date of an expired or stopped timer. The result is false if t is nil.
 func rewritesFinishedTimer(t *sla.Timer, change *sla.Change) bool {
 	if t == nil {
 		return false

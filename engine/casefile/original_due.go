@@ -75,7 +75,9 @@ func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 	l.waitDue = time.Time{}
 	if c.Wait == procedure.WaitsForDate {
 		l.waitDue = c.StepTimer.Due
-		l.isWaitRepeated = slices.ContainsFunc(c.Predecessor.Visits, func(v sla.StateVisit) bool { return v.Step == c.State })
+		l.isWaitRepeated = slices.ContainsFunc(c.Predecessor.Visits, func(v sla.StateVisit) bool {
+			return v.Step == c.State
+		})
 	}
 	return move.AttestedBy
 }
@@ -118,8 +120,8 @@ func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move jour
 	}
 }
 
-// attesterOf returns the attester of entry e: the party who can confirm that what e records really happened. This matters if
-// e postpones a due date, because the office gains from the postponement. The attester is:
+// attesterOf returns the attester of entry e: the party who can confirm that what e records really happened. This
+// matters if e postpones a due date, because the office gains from the postponement. The attester is:
 //
 //   - the applicant, if they acted personally, and not with the code on the receipt, which the office knows too;
 //   - another district, if it answered a request;
@@ -130,7 +132,8 @@ func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move jour
 // cause. vouch remembers the cause's attester in l.cause.
 func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attester {
 	attester := journal.AttestedByOffice
-	isConsequence := e.Actor == journal.Engine && e.At.Equal(l.causeAt) && (e.IsTransition() || e.Kind == journal.Supplied)
+	isConsequence := e.Actor == journal.Engine && e.At.Equal(l.causeAt) &&
+		(e.IsTransition() || e.Kind == journal.Supplied)
 	endsWaitForDate := e.Kind == journal.Moved && !l.waitDue.IsZero() && !e.EffectiveAt().Before(l.waitDue)
 	isUnanswered := e.Outcome != "" && e.Outcome != procedure.Done && e.Outcome != procedure.Refused
 

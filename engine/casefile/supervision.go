@@ -76,7 +76,8 @@ func (c *Case) endPrompts(kind journal.Kind, officer string) {
 // endsReminder reports whether entry e makes a unit head's reminder to work on the case obsolete. It does if e records
 // an officer's work, or changes the state or the assignee. e must not have been applied yet.
 func (c *Case) endsReminder(e *journal.Entry) bool {
-	changesHands := e.Kind.ChangesState() || e.Assignee.Unit != c.Assignee.Unit || e.Assignee.Officer != c.Assignee.Officer
+	changesHands := e.Kind.ChangesState() ||
+		e.Assignee.Unit != c.Assignee.Unit || e.Assignee.Officer != c.Assignee.Officer
 	isWork := e.ByOfficer() && !e.Kind.IsAnnotation()
 	return changesHands || isWork
 }
@@ -85,7 +86,8 @@ func (c *Case) endsReminder(e *journal.Entry) bool {
 // It records both e's actor and the officer who had the case. These officers may never have made a transition, but they
 // can be suspected of passing the buck. A unit head must therefore be able to ask them for an explanation.
 func (c *Case) rememberPassers(e *journal.Entry) {
-	isPass := e.Kind == journal.Forwarded || e.Kind == journal.Released || e.Kind == journal.Assigned || e.Event == journal.EventTransfer
+	isPass := e.Kind == journal.Forwarded || e.Kind == journal.Released || e.Kind == journal.Assigned ||
+		e.Event == journal.EventTransfer
 	if !isPass {
 		return
 	}
@@ -145,7 +147,9 @@ func (f *FoldState) OpenAnswer(seq int64) *OpenAnswer {
 
 // IsAsked reports whether a unit head has asked officer to explain the case, and officer has yet to do so.
 func (c *Case) IsAsked(officer string) bool {
-	return slices.ContainsFunc(c.Prompts, func(p Prompt) bool { return p.Kind == journal.Asked && p.Officer == officer })
+	return slices.ContainsFunc(c.Prompts, func(p Prompt) bool {
+		return p.Kind == journal.Asked && p.Officer == officer
+	})
 }
 
 // MayRuleOn reports whether officer may make a ruling about unit, which must not be nil. A ruling is a decision to

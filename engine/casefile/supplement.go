@@ -114,7 +114,8 @@ func (s *Supply) moveTimer(t *sla.Timer, to time.Time) {
 // bringing documents. The record allows an officer to correct the time of the response later. It therefore lists the
 // timers that started or resumed at that time, which such a correction must move. e must not have been applied yet.
 func (c *Case) recordSupply(e *journal.Entry) {
-	leadsOn := e.Kind == journal.Moved && e.Outcome == "" && journal.IsPerson(e.Actor) && e.Event != procedure.ReissueEvent
+	leadsOn := e.Kind == journal.Moved && e.Outcome == "" && journal.IsPerson(e.Actor) &&
+		e.Event != procedure.ReissueEvent
 	if c.Wait != procedure.WaitsForApplicant || (!leadsOn && e.Kind != journal.Supplied) {
 		return
 	}

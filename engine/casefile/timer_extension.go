@@ -112,7 +112,9 @@ func (c *Case) recordGranted(t *sla.Timer, change *sla.Change, e *journal.Entry)
 	// means 1; hence the calls of max.
 	switch change.Kind {
 	case sla.Extend, sla.Follow:
-		granted := GrantedTime{Seq: e.Seq, event: e.Event, state: c.State, Timer: t.Name, run: t.Run, Added: change.Added}
+		granted := GrantedTime{
+			Seq: e.Seq, event: e.Event, state: c.State, Timer: t.Name, run: t.Run, Added: change.Added,
+		}
 		granted.Gained = calendar.Limit{N: change.Limit.N - max(t.Limit.N, 1), Unit: change.Limit.Unit}
 		if change.Kind == sla.Follow { // Follow may convert the limit to another unit, and Added is in the new unit
 			granted.IsFollow = true
@@ -168,8 +170,8 @@ func (c *Case) correctGranted(timer *sla.Timer, change *sla.Change) {
 	if granted.Gained.Unit.Kind() == timer.Limit.Unit.Kind() {
 		granted.Gained.N += change.Limit.N - timer.Limit.N
 	} else {
-		// The limit has since been converted to another unit, so only the granted amount is known; see withoutExtension in
-		// package decider.
+		// The limit has since been converted to another unit, so only the granted amount is known; see withoutExtension
+		// in package decider.
 		granted.Gained = change.Added
 	}
 }

@@ -99,8 +99,9 @@ func init() {
 		},
 		{
 			event: journal.EventTransfer, group: ordinaryWork, by: byAssignee, needs: reason,
-			check: (*env).checkTransfer, authorise: (*env).authoriseAssignee, checkReceiver: (*env).checkDistrictIsNamed,
-			take: (*decider).transfer, form: (*decider).transferForm,
+			check: (*env).checkTransfer, authorise: (*env).authoriseAssignee,
+			checkReceiver: (*env).checkDistrictIsNamed,
+			take:          (*decider).transfer, form: (*decider).transferForm,
 		},
 		{
 			event: journal.EventHandBack, group: ordinaryWork, by: byAssignee,
@@ -218,7 +219,9 @@ func builtinOption(event string) Option {
 	if b == nil {
 		return Option{Event: event}
 	}
-	return Option{Event: event, Title: journal.BuiltinTitle(event), By: slices.Clone(b.by), Needs: slices.Clone(b.needs)}
+	return Option{
+		Event: event, Title: journal.BuiltinTitle(event), By: slices.Clone(b.by), Needs: slices.Clone(b.needs),
+	}
 }
 
 // builtin returns the definition of the built-in command that d.cmd names, such as claim or forward. Each definition is

@@ -47,7 +47,9 @@ func (d *decider) erase(e *journal.Entry) error {
 
 	var nothingChosen, noReason error
 	if len(d.cmd.Documents) == 0 {
-		nothingChosen = withFieldError(d.refuse(casefile.CodeNeeds, textNoneToErase), casefile.FieldName, casefile.Invalid)
+		nothingChosen = withFieldError(
+			d.refuse(casefile.CodeNeeds, textNoneToErase), casefile.FieldName, casefile.Invalid,
+		)
 	}
 	inputs := d.cmd.Inputs
 	hasOnlyReason := len(inputs) == 1 && inputs[0].Name == procedure.NeedReason && !inputs[0].Commitment.IsZero()

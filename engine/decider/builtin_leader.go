@@ -259,7 +259,9 @@ func (d *env) askForm(o *Option, refused error, _ time.Time) error {
 // explanation of the case, or a response to a detected problem. reviewForm adds a field at the top for choosing the
 // answer, which is optional if there is only one. It refuses nothing itself, and only passes on the caller's error.
 func (d *env) reviewForm(o *Option, refused error, _ time.Time) error {
-	field := Field{Name: casefile.AnswerName, Title: labelAnswer, kind: answerField, Need: Required, Filled: d.cmd.Answer != 0}
+	field := Field{
+		Name: casefile.AnswerName, Title: labelAnswer, kind: answerField, Need: Required, Filled: d.cmd.Answer != 0,
+	}
 	for _, seq := range d.reviewable(o.For) {
 		value := strconv.FormatInt(seq, 10)
 		field.Choices = append(field.Choices, Choice{value, i18n.T("entry %s", value)})

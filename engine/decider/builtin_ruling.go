@@ -117,7 +117,9 @@ func (d *env) checkTerms(ruling *journal.Ruling, now time.Time) error {
 	case !ruling.From.Before(ruling.To):
 		badEnd = d.refuse(casefile.CodeNeeds, textEmptyPeriod, casefile.RulingTo)
 	case ruling.To.After(now):
-		badEnd = withFieldError(d.refuse(casefile.CodeTimer, textPeriodNotOver, casefile.RulingTo), casefile.RulingTo, casefile.Invalid)
+		badEnd = withFieldError(
+			d.refuse(casefile.CodeTimer, textPeriodNotOver, casefile.RulingTo), casefile.RulingTo, casefile.Invalid,
+		)
 	}
 
 	// Accept a former officer too, because they may have left since the period ended.

@@ -72,7 +72,9 @@ func (d *env) authoriseClaim(now time.Time) (string, error) {
 
 	for _, officer := range [...]string{d.cmd.Actor, whom} {
 		if d.isBarredFromStep(officer) {
-			return "", withArg(d.refuseWithNames(casefile.CodeSeparation, textBarredFromStep(officer)), "officer", officer)
+			return "", withArg(
+				d.refuseWithNames(casefile.CodeSeparation, textBarredFromStep(officer)), "officer", officer,
+			)
 		}
 	}
 	return whom, nil
@@ -156,7 +158,10 @@ func (d *env) checkAssignee(now time.Time) error {
 	if back := BackAtWork(d.view, d.cal, officer, now); !back.IsZero() {
 		present := d.presentOfficers(now)
 		reason := textAway(officer, d.cal.Zone().Format(back, "{date} 15:04"), present)
-		return withFieldError(withUntil(d.refuseWithNames(casefile.CodeAway, reason, present...), back), casefile.OfficerName, casefile.Invalid)
+		return withFieldError(
+			withUntil(d.refuseWithNames(casefile.CodeAway, reason, present...), back),
+			casefile.OfficerName, casefile.Invalid,
+		)
 	}
 	return nil
 }

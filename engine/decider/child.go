@@ -168,14 +168,18 @@ func (d *decider) passToChild(req *journal.ChildRequest, declared *procedure.Chi
 		}
 
 		if document := d.facts.Document(pair.From); document != nil {
-			req.Documents = append(req.Documents, journal.Document{Name: pair.To, Commitment: document.Commitment, Files: document.Files})
+			req.Documents = append(req.Documents, journal.Document{
+				Name: pair.To, Commitment: document.Commitment, Files: document.Files,
+			})
 			continue
 		}
 
 		// The name "true" stands for the boolean constant, unless the procedure has a field of that name. Any other
 		// name refers to something that the case has not received, so the child starts without it.
 		if pair.From == procedure.PassesTrue && d.m.Field(pair.From) == nil {
-			req.Data = append(req.Data, journal.FieldValue{Name: pair.To, Value: procedure.Value{Type: procedure.Boolean, Int: 1}})
+			req.Data = append(req.Data, journal.FieldValue{
+				Name: pair.To, Value: procedure.Value{Type: procedure.Boolean, Int: 1},
+			})
 		}
 	}
 }

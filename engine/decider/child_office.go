@@ -84,9 +84,9 @@ func (d *decider) addressOf(declared *procedure.Child, choice unitChoice) (distr
 	return d.c.District, bound, nil
 }
 
-// districtInField returns the district to which a request must go, when the procedure takes that district from a field of the
-// case. The field's name is declared.At. districtInField returns "" if the field is unset, or if it has the value "other",
-// which means an office outside the system.
+// districtInField returns the district to which a request must go, when the procedure takes that district from a field
+// of the case. The field's name is declared.At. districtInField returns "" if the field is unset, or if it has the
+// value "other", which means an office outside the system.
 func (d *decider) districtInField(declared *procedure.Child) string {
 	if place := d.facts.Value(declared.At).Text; place != procedure.OtherDistrict {
 		return place
@@ -282,7 +282,9 @@ func (d *env) offerAnswer(first *alarm, state *procedure.State) {
 
 	transition := state.Transition(procedure.AnswerOf(request.EndState))
 	if transition != nil && !d.isUsed(transition.Event, request.ID, time.Time{}) {
-		d.offer(first, alarm{at: request.EndedAt, rank: rankTransition, name: transition.Event, transition: transition, child: request})
+		d.offer(first, alarm{
+			at: request.EndedAt, rank: rankTransition, name: transition.Event, transition: transition, child: request,
+		})
 	}
 }
 

@@ -51,7 +51,9 @@ func (d *decider) beginRequestChange(e *journal.Entry) error {
 	d.setFacts(nil, "", e.At)
 
 	if e.Request.Name == "" {
-		return withProblem(d.refuse(casefile.CodeNeeds, textMissing(labelRequest), casefile.RequestName), casefile.Missing)
+		return withProblem(
+			d.refuse(casefile.CodeNeeds, textMissing(labelRequest), casefile.RequestName), casefile.Missing,
+		)
 	}
 	if e.Request.Unit != "" && e.Event != journal.EventRequestAsk {
 		return d.refuseUnit(casefile.UnitName)
@@ -294,7 +296,9 @@ func (d *env) adviceName(district, unit string) string {
 // after the given time.
 func (d *env) laterDue(date calendar.Date, than time.Time) (time.Time, error) {
 	if date == 0 {
-		return time.Time{}, withProblem(d.refuse(casefile.CodeNeeds, textMissing(labelRequestDue), casefile.RequestDue), casefile.Missing)
+		return time.Time{}, withProblem(
+			d.refuse(casefile.CodeNeeds, textMissing(labelRequestDue), casefile.RequestDue), casefile.Missing,
+		)
 	}
 
 	due, err := sla.Counter{Calendar: d.cal}.DateDue(date, calendar.Ending{})
@@ -302,10 +306,16 @@ func (d *env) laterDue(date calendar.Date, than time.Time) (time.Time, error) {
 		return time.Time{}, err
 	}
 	if due.IsZero() {
-		return time.Time{}, withFieldError(d.refuse(casefile.CodeTimer, textDateOutsideCalendar, casefile.RequestDue), casefile.RequestDue, casefile.Invalid)
+		return time.Time{}, withFieldError(
+			d.refuse(casefile.CodeTimer, textDateOutsideCalendar, casefile.RequestDue),
+			casefile.RequestDue, casefile.Invalid,
+		)
 	}
 	if !due.After(than) {
-		return time.Time{}, withFieldError(d.refuse(casefile.CodeTimer, textDateNotLater(d.minute(than)), casefile.RequestDue), casefile.RequestDue, casefile.Invalid)
+		return time.Time{}, withFieldError(
+			d.refuse(casefile.CodeTimer, textDateNotLater(d.minute(than)), casefile.RequestDue),
+			casefile.RequestDue, casefile.Invalid,
+		)
 	}
 	return due, nil
 }
@@ -348,7 +358,9 @@ func (d *decider) extendRequest(e *journal.Entry) error {
 	}
 
 	e.Child.ID = child.ID
-	e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Change: journal.NoticeExtends, Due: due})
+	e.Notices = append(e.Notices, journal.ChildNotice{
+		ID: child.ID, District: child.District, Change: journal.NoticeExtends, Due: due,
+	})
 	return d.emit(e)
 }
 

@@ -25,7 +25,9 @@ import (
 func (d *env) suspendRequests(e *journal.Entry) {
 	for i := range d.c.Children {
 		if child := &d.c.Children[i]; d.c.IsOpenRequest(child) {
-			e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Change: journal.NoticeSuspends})
+			e.Notices = append(e.Notices, journal.ChildNotice{
+				ID: child.ID, District: child.District, Change: journal.NoticeSuspends,
+			})
 		}
 	}
 }

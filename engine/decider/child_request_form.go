@@ -171,7 +171,9 @@ func (d *env) extensibleChoices() []Choice { return d.openRequestChoices(d.isExt
 // recallableChoices returns a form choice for each unanswered request that the actor may withdraw. whom is the officer
 // on whose behalf the actor acts, or "" if the actor acts for themselves.
 func (d *decider) recallableChoices(whom string) []Choice {
-	return d.openRequestChoices(func(ch *casefile.Child) bool { return d.checkRecall(ch, cmp.Or(whom, d.cmd.Actor)) == nil })
+	return d.openRequestChoices(func(ch *casefile.Child) bool {
+		return d.checkRecall(ch, cmp.Or(whom, d.cmd.Actor)) == nil
+	})
 }
 
 // openRequestChoices returns a form choice for each child case whose answer is still awaited, in the order of request.

@@ -127,7 +127,9 @@ func (d *env) isDecided() bool {
 }
 
 func mayIssueResult(state *procedure.State) bool {
-	return slices.ContainsFunc(state.Transitions, func(trans *procedure.Transition) bool { return trans.MayIssue(procedure.Result) })
+	return slices.ContainsFunc(state.Transitions, func(trans *procedure.Transition) bool {
+		return trans.MayIssue(procedure.Result)
+	})
 }
 
 // askRequired writes an entry that requests the missing opinions from other offices. It skips any request that cannot

@@ -48,7 +48,8 @@ func reliesOn(state *procedure.State, trans *procedure.Transition, ch *casefile.
 	if len(state.Opens) == 0 || ch.IsOpenedBy(state) {
 		return true
 	}
-	return trans.When != nil || slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.When != nil })
+	return trans.When != nil ||
+		slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.When != nil })
 }
 
 // asks reports whether a transition should send the request ch (a child case) that its destination state declares. The

@@ -58,7 +58,9 @@ func (d *env) isOpenTo(person string) bool {
 	if d.c.IsExcluded(person) {
 		return false
 	}
-	return slices.ContainsFunc(d.c.Fold.Grants, func(g casefile.Grant) bool { return g.Officer == person && d.hasKeptRole(g) })
+	return slices.ContainsFunc(d.c.Fold.Grants, func(g casefile.Grant) bool {
+		return g.Officer == person && d.hasKeptRole(g)
+	})
 }
 
 // isShutOut reports whether officer is barred from the case or has no access to it. Such an officer may not work on a
@@ -77,7 +79,9 @@ func (d *env) hasHadSinceOpening(officer string, post casefile.RoleUnit) bool {
 		if !isSameOrForerunner || !atOpening.HasRole(officer, unit, post.Role) {
 			return false
 		}
-		return d.hasKeptRole(casefile.Grant{Reader: journal.Reader{Officer: officer, Role: post.Role, Unit: unit}, Since: d.c.Opened})
+		return d.hasKeptRole(casefile.Grant{
+			Reader: journal.Reader{Officer: officer, Role: post.Role, Unit: unit}, Since: d.c.Opened,
+		})
 	})
 }
 
@@ -88,9 +92,9 @@ func hasPost(org *organisation.View, officer string, post casefile.RoleUnit) boo
 	return has(post.Unit) || slices.ContainsFunc(org.Successors(post.Unit), has)
 }
 
-// hasKeptRole reports whether g, a grant of access to a confidential case, is still valid. The officer must have had the
-// role in g without a break since g.Since. Checking only the present role is not enough, because an officer id that was
-// removed and added again may belong to somebody else.
+// hasKeptRole reports whether g, a grant of access to a confidential case, is still valid. The officer must have had
+// the role in g without a break since g.Since. Checking only the present role is not enough, because an officer id that
+// was removed and added again may belong to somebody else.
 func (d *env) hasKeptRole(g casefile.Grant) bool {
 	for recorded := d.org.NextChange(g.Since); !recorded.IsZero(); recorded = d.configLogRecordAfter(recorded) {
 		then := d.org.At(recorded.Add(calendar.Tick)) // a configuration change applies only after its own timestamp
@@ -252,7 +256,9 @@ func (d *env) isAuditor(person string) bool {
 	// get access to this case.
 	atOpening := d.org.At(d.c.Opened)
 	return slices.ContainsFunc(atOpening.Units(), func(unit organisation.Unit) bool {
-		post := casefile.Grant{Reader: journal.Reader{Officer: person, Role: organisation.Auditor, Unit: unit.ID}, Since: d.c.Opened}
+		post := casefile.Grant{
+			Reader: journal.Reader{Officer: person, Role: organisation.Auditor, Unit: unit.ID}, Since: d.c.Opened,
+		}
 		return atOpening.HasRole(person, unit.ID, organisation.Auditor) && d.hasKeptRole(post)
 	})
 }

@@ -389,7 +389,9 @@ func (d *env) tryCorrection(draft *journal.Entry, preview *Preview) error {
 	}
 
 	preview.After = trial.c
-	preview.MovesOn = slices.ContainsFunc(trial.out.Entries, func(e journal.Entry) bool { return e.Kind == journal.Moved })
+	preview.MovesOn = slices.ContainsFunc(trial.out.Entries, func(e journal.Entry) bool {
+		return e.Kind == journal.Moved
+	})
 	return nil
 }
 

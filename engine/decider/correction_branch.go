@@ -175,9 +175,9 @@ func (d *env) choosesOtherwise(transition casefile.PastTransition) bool {
 	})
 }
 
-// beforeTransition returns a decider for evaluating the guards of a past transition again, with the given values. The decider works
-// on a copy of the case. The copy has the state, the visit and event counts, and the ended child cases that the case
-// had just before the transition.
+// beforeTransition returns a decider for evaluating the guards of a past transition again, with the given values. The
+// decider works on a copy of the case. The copy has the state, the visit and event counts, and the ended child cases
+// that the case had just before the transition.
 func (d *env) beforeTransition(transition casefile.PastTransition, given *casefile.Values) *decider {
 	then := d.fork()
 	then.cmd = &Command{Event: transition.Event}
@@ -194,7 +194,9 @@ func (d *env) beforeTransition(transition casefile.PastTransition, given *casefi
 			c.EventCounts = casefile.Increment(c.EventCounts, earlier.Event)
 		}
 	}
-	c.Children = slices.DeleteFunc(c.Children, func(ch casefile.Child) bool { return ch.Open() || ch.EndedSeq > transition.Seq })
+	c.Children = slices.DeleteFunc(c.Children, func(ch casefile.Child) bool {
+		return ch.Open() || ch.EndedSeq > transition.Seq
+	})
 	return then
 }
 

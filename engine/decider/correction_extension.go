@@ -52,7 +52,9 @@ func (d *decider) draftExtensions(e *journal.Entry) error {
 			return d.refuseAmount(textNoExtension(d.timerTitle(amount.Timer)), amount.Timer)
 		}
 
-		corrected := journal.CorrectedExtension{Timer: amount.Timer, Entry: granted.Seq, Old: granted.Added, New: amount.Limit}
+		corrected := journal.CorrectedExtension{
+			Timer: amount.Timer, Entry: granted.Seq, Old: granted.Added, New: amount.Limit,
+		}
 		// The command may give a due date instead of an amount. Record the amount that leads to that date, so that the
 		// head confirms exactly what the preview showed.
 		if amount.Until != 0 {

@@ -123,7 +123,9 @@ func (d *decider) receiveEarlier(e *journal.Entry) error {
 		return d.refuse(casefile.CodeNeeds, textSameReceipt, casefile.StatedName)
 	}
 	if first := d.cal.Midnight(d.cal.Data().From); asked.Stated.Before(first) {
-		return d.refuse(casefile.CodeNeeds, textBeforeCalendar(d.cal.Zone().Format(first, "{date}")), casefile.StatedName)
+		return d.refuse(
+			casefile.CodeNeeds, textBeforeCalendar(d.cal.Zone().Format(first, "{date}")), casefile.StatedName,
+		)
 	}
 
 	e.Gap = journal.Gap{From: asked.Stated, To: d.c.Arrived}
@@ -212,8 +214,8 @@ func (d *env) isBacklog(e *journal.Entry) bool {
 	return !goesFurtherBack && d.isBacklogOpen(stated, d.c.Opened)
 }
 
-// isMinorBacklog reports whether e, a correction of the time of receipt, takes effect without a head's confirmation. Such
-// a correction could hide the office's own delay, so only backlog is exempt.
+// isMinorBacklog reports whether e, a correction of the time of receipt, takes effect without a head's confirmation.
+// Such a correction could hide the office's own delay, so only backlog is exempt.
 //
 // Backlog means applications that were received before the district adopted the procedure. Their time of receipt may be
 // corrected once without confirmation, within backlogWithin of the adoption.
@@ -515,7 +517,9 @@ func refitPastRest(e *journal.Entry, step *sla.Timer, totalPast []sla.PastLimit)
 		}
 
 		if due := totalPast[k].Due; due.After(past.Due) {
-			recalculation := sla.Change{Timer: sla.StepTimer, Kind: sla.Recalculate, Run: step.Run, Past: i + 1, OldDue: past.Due, Due: due}
+			recalculation := sla.Change{
+				Timer: sla.StepTimer, Kind: sla.Recalculate, Run: step.Run, Past: i + 1, OldDue: past.Due, Due: due,
+			}
 			e.TimerChanges = append(e.TimerChanges, recalculation)
 		}
 	}
@@ -538,7 +542,9 @@ func (d *decider) recalculatePastLimits(e *journal.Entry, t *sla.Timer, run int)
 			return err
 		}
 		if due := e.DueByReceipt(past.Due, recalculated); !due.Equal(past.Due) {
-			recalculation := sla.Change{Timer: t.Name, Kind: sla.Recalculate, Run: run, Past: i + 1, OldDue: past.Due, Due: due}
+			recalculation := sla.Change{
+				Timer: t.Name, Kind: sla.Recalculate, Run: run, Past: i + 1, OldDue: past.Due, Due: due,
+			}
 			e.TimerChanges = append(e.TimerChanges, recalculation)
 		}
 	}

@@ -317,7 +317,8 @@ func (d *decider) fireTimersWithoutTransition(now time.Time, hasChildEnded bool)
 			return nil // no time limit has moved the case
 		}
 
-		followsChild := trans.After.Kind == procedure.TriggerAnyChild || trans.After.Kind == procedure.TriggerAllChildren
+		followsChild := trans.After.Kind == procedure.TriggerAnyChild ||
+			trans.After.Kind == procedure.TriggerAllChildren
 		switch {
 		case hasChildEnded && followsChild: // the child's answer stands, so the case may act on it
 			return nil

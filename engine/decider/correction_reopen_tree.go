@@ -63,14 +63,16 @@ func (d *decider) childReopened(now time.Time) error {
 
 	// Send the case's suspension to the child, which may have missed it while it was ended.
 	if d.c.Suspended() && d.c.WantsAnswer(child) {
-		e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Change: journal.NoticeSuspends})
+		e.Notices = append(e.Notices, journal.ChildNotice{
+			ID: child.ID, District: child.District, Change: journal.NoticeSuspends,
+		})
 	}
 	return d.emit(e)
 }
 
-// requestRollback asks the unit's head whether to roll the case back, by emitting a correction request. It is called when
-// the case has acted on the answer of its child case ch, and that child has since been reopened. The rollback would
-// return the case to where it was when ch ended.
+// requestRollback asks the unit's head whether to roll the case back, by emitting a correction request. It is called
+// when the case has acted on the answer of its child case ch, and that child has since been reopened. The rollback
+// would return the case to where it was when ch ended.
 func (d *decider) requestRollback(ch *casefile.Child) error {
 	e := d.draft(d.c.At, journal.CorrectionRequested)
 	e.Event = journal.EventReopen
@@ -80,8 +82,8 @@ func (d *decider) requestRollback(ch *casefile.Child) error {
 }
 
 // confirmRollback rolls the case back to where it was when the child case e.Child.ID ended. It is called when a head
-// confirms the rollback that requestRollback requested. It completes and emits the entry e, or refuses if the rollback is
-// no longer possible.
+// confirms the rollback that requestRollback requested. It completes and emits the entry e, or refuses if the rollback
+// is no longer possible.
 func (d *decider) confirmRollback(e *journal.Entry) error {
 	now := e.At
 	wait := d.c.Child(e.Child.ID).Wait
@@ -137,7 +139,9 @@ func (d *env) notifyOfReopening(e *journal.Entry, before *casefile.Case) {
 			// The parent is restored to a time when it was suspended, but the child had to resume before it could end.
 			// Suspend the child again, or its time would run out during the parent's suspension.
 			if before.Suspended() && before.WantsAnswer(&before.Children[i]) && !d.isEdition4() {
-				e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Change: journal.NoticeSuspends})
+				e.Notices = append(e.Notices, journal.ChildNotice{
+					ID: child.ID, District: child.District, Change: journal.NoticeSuspends,
+				})
 			}
 		}
 	}

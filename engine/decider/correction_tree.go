@@ -77,8 +77,8 @@ func correctionForChild(
 	return passed
 }
 
-// applyPassedCorrection applies a correction that was made in the case's parent or child and passed on in d.cmd.Passed. It emits a
-// Corrected entry with the values and documents that apply to this case.
+// applyPassedCorrection applies a correction that was made in the case's parent or child and passed on in d.cmd.Passed.
+// It emits a Corrected entry with the values and documents that apply to this case.
 //
 // It emits nothing if none apply, if the case has ended, or if the case has already recorded this correction or a later
 // one from the same sender.

@@ -71,7 +71,8 @@ func omittedNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 		for _, transition := range state.Transitions {
 			// EventCounts is keyed by event, and several states may use the same event, so also check that the case has
 			// been in this state. The counts do not show which branch was taken, so leave out the inputs of branches.
-			if casefile.CountOf(c.EventCounts, transition.Event) > 0 && casefile.CountOf(c.StateCounts, state.Name) > 0 {
+			if casefile.CountOf(c.EventCounts, transition.Event) > 0 &&
+				casefile.CountOf(c.StateCounts, state.Name) > 0 {
 				add(transition.Needs)
 			}
 		}
@@ -90,7 +91,8 @@ func omittedNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 func isOmittedInput(m *procedure.Machine, c *casefile.Case, name string) bool {
 	field := m.Field(name)
 	lacksValue := field != nil && field.MayFill(procedure.ByOffice) && journal.FindFieldValue(c.Data, name) == nil
-	lacksDocument := m.Document(name) != nil && journal.FindDocument(c.Documents, name) == nil && !slices.Contains(c.Lacks, name)
+	lacksDocument := m.Document(name) != nil && journal.FindDocument(c.Documents, name) == nil &&
+		!slices.Contains(c.Lacks, name)
 	return lacksValue || lacksDocument
 }
 
@@ -137,7 +139,8 @@ func (d *env) isProtected(name string, asked *journal.Correction) bool {
 	}
 
 	issuesIt := func(transition *procedure.Transition) bool {
-		return transition.MayIssue(procedure.IssuedDocument(name)) || transition.MayIssue(procedure.IssuedDocument(name+"?"))
+		return transition.MayIssue(procedure.IssuedDocument(name)) ||
+			transition.MayIssue(procedure.IssuedDocument(name+"?"))
 	}
 	if !slices.ContainsFunc(transitions, issuesIt) && !d.m.IsOfficesOwn(name) {
 		return false
@@ -172,7 +175,10 @@ func (d *decider) correct(draft *journal.Entry) error {
 	for i := range draft.Data {
 		fieldValue := &draft.Data[i]
 		if old := journal.FindFieldValue(d.c.Data, fieldValue.Name); old != nil && old.Input() == fieldValue.Input() {
-			return withArg(d.refuse(casefile.CodeNeeds, textUnchanged(d.titleOf(fieldValue.Name)), fieldValue.Name), "problem", "unchanged")
+			return withArg(
+				d.refuse(casefile.CodeNeeds, textUnchanged(d.titleOf(fieldValue.Name)), fieldValue.Name),
+				"problem", "unchanged",
+			)
 		}
 	}
 

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// withFieldError marks a refusal as being about the one input that has the given key, so that a form can show the error next to
-// that field. It replaces the refusal's Fields and returns the refusal. err must be a *casefile.Refusal.
+// withFieldError marks a refusal as being about the one input that has the given key, so that a form can show the error
+// next to that field. It replaces the refusal's Fields and returns the refusal. err must be a *casefile.Refusal.
 func withFieldError(err error, key string, problem casefile.Problem) error {
 	refusal := asRefusal(err)
 	refusal.Fields = []casefile.FieldError{{Key: key, Problem: problem, Reason: refusal.Reason}}
@@ -87,7 +87,9 @@ func appendParts(parts []*casefile.Refusal, refusal *casefile.Refusal) []*casefi
 	}
 
 	isNew := func(bad casefile.FieldError) bool {
-		return !slices.ContainsFunc(parts, func(part *casefile.Refusal) bool { return casefile.HasKey(part.Fields, bad.Key) })
+		return !slices.ContainsFunc(parts, func(part *casefile.Refusal) bool {
+			return casefile.HasKey(part.Fields, bad.Key)
+		})
 	}
 	if slices.ContainsFunc(refusal.Fields, isNew) {
 		return append(parts, refusal)

@@ -122,7 +122,8 @@ func (f *Field) isMissing() bool { return f.Need == Required && !f.Filled }
 // Commands that supervise the case or manage its child cases are listed only for an officer who may send them, unless
 // cmd.Event names them.
 func Forms(
-	m *procedure.Machine, calendars casefile.Calendars, org *organisation.Timeline, c *casefile.Case, cmd *Command, now time.Time,
+	m *procedure.Machine, calendars casefile.Calendars, org *organisation.Timeline,
+	c *casefile.Case, cmd *Command, now time.Time,
 ) ([]Option, error) {
 	// Fire the due timers first, so that the forms are for the case as a command would find it.
 	builder := formBuilder{m: m, calendars: calendars, org: org, c: c}
@@ -260,7 +261,8 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 	for _, name := range d.c.Lacks {
 		// Lacks names the documents that are awaited from the applicant. An "extra" document among them was requested
 		// in free text, so no transition declares it. Offer it as optional, unless needsOfForm has already required it.
-		if d.c.HasExtraDocument(name) && takesExtraDocuments(d.m, d.c, trans) && !procedure.HasNeed(option.Needs, name) {
+		if d.c.HasExtraDocument(name) && takesExtraDocuments(d.m, d.c, trans) &&
+			!procedure.HasNeed(option.Needs, name) {
 			option.Fields = append(option.Fields, d.needField(trans, procedure.Need{Name: name, Optional: true}, now))
 		}
 	}
@@ -322,7 +324,9 @@ func (d *env) addNeedFields(o *Option, now time.Time) {
 // officerField returns a required form field that offers the given officers as choices. Its value goes into
 // Command.Officer.
 func (d *env) officerField(title i18n.Text, officers []string) Field {
-	f := Field{Name: casefile.OfficerName, Title: title, kind: officerField, Need: Required, Filled: d.cmd.Officer != ""}
+	f := Field{
+		Name: casefile.OfficerName, Title: title, kind: officerField, Need: Required, Filled: d.cmd.Officer != "",
+	}
 	for _, officer := range officers {
 		f.Choices = append(f.Choices, Choice{Value: officer})
 	}

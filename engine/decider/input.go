@@ -29,7 +29,8 @@ func (d *env) checkInput(e *journal.Entry, trans *procedure.Transition) error {
 	invalid := d.copyInput(e)
 
 	return joinRefusals(
-		unwanted, invalid, d.checkLackedAtOpening(), d.checkRequired(needs), d.checkFutureDates(e, trans), d.checkAmounts(trans),
+		unwanted, invalid, d.checkLackedAtOpening(), d.checkRequired(needs),
+		d.checkFutureDates(e, trans), d.checkAmounts(trans),
 	)
 }
 
@@ -323,7 +324,8 @@ func (d *env) checkBranchNeeds(way route) error {
 
 	for i := range transition.Branches {
 		for _, need := range transition.Branches[i].Needs {
-			isAccepted := way.needs(need.Name) || procedure.HasNeed(needs, need.Name) || transition.IsReasonForNumber(need.Name)
+			isAccepted := way.needs(need.Name) || procedure.HasNeed(needs, need.Name) ||
+				transition.IsReasonForNumber(need.Name)
 			if d.hasInput(need.Name) && !isAccepted {
 				refused = joinRefusals(refused, d.refuseNotNeeded(need.Name))
 			}
@@ -359,7 +361,9 @@ func (d *env) checkFutureDates(e *journal.Entry, trans *procedure.Transition) (r
 		}
 
 		if isPast {
-			refused = joinRefusals(refused, d.refuse(casefile.CodePastDate, textPastDate(d.titleOf(fieldValue.Name)), fieldValue.Name))
+			refused = joinRefusals(
+				refused, d.refuse(casefile.CodePastDate, textPastDate(d.titleOf(fieldValue.Name)), fieldValue.Name),
+			)
 		}
 	}
 	return refused
@@ -378,7 +382,9 @@ func (d *env) checkAmount(amount calendar.Limit, extension *procedure.Extension)
 	}
 
 	refusal := d.refuse(casefile.CodeTimer, textBadAmount(d.titleOf(extension.Timer), extension), extension.Timer)
-	return withFieldError(withArg(refusal, "limit", allowed.String()), casefile.ExtendPrefix+extension.Timer, casefile.Invalid)
+	return withFieldError(
+		withArg(refusal, "limit", allowed.String()), casefile.ExtendPrefix+extension.Timer, casefile.Invalid,
+	)
 }
 
 // checkAmounts validates d.cmd.Amounts, the amounts by which the command extends timers. Each must name a timer that

@@ -198,9 +198,9 @@ func (d *env) transitionObstacle(to *procedure.Machine) i18n.Text {
 	return i18n.Text{}
 }
 
-// keepsSeparationOfDuties reports whether a transition keeps its separation of duties in a new procedure version. For example,
-// whoever drafted a decision may be barred from signing it. The last two arguments are the transition's old and new
-// declarations. The new declaration must bar everybody whom the old declaration barred.
+// keepsSeparationOfDuties reports whether a transition keeps its separation of duties in a new procedure version. For
+// example, whoever drafted a decision may be barred from signing it. The last two arguments are the transition's old
+// and new declarations. The new declaration must bar everybody whom the old declaration barred.
 func (d *env) keepsSeparationOfDuties(to *procedure.Machine, old, trans *procedure.Transition) bool {
 	for _, event := range old.NotBy {
 		if !d.stillBars(to, trans, event) {
@@ -277,7 +277,9 @@ func (d *env) formerTransitions(
 
 	sharesDestination := func(old procedure.Branch) bool {
 		// A transition that stays in its state has no destination to match.
-		return old.To != "" && slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.To == old.To })
+		return old.To != "" && slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool {
+			return b.To == old.To
+		})
 	}
 	var former []*procedure.Transition
 	for _, old := range was.Transitions {

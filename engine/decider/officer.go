@@ -145,7 +145,8 @@ func (d *decider) isAtWorkAs(officer string, h journal.Assignee) bool {
 // have the next step's role in the next unit, and be allowed to read the case. The officer must be neither on leave nor
 // barred by the separation of duties.
 func (d *decider) canTake(officer string, next transitionPlan) bool {
-	return d.isAtWorkAs(officer, next.assignee) && d.readsOnArrival(officer, next.assignee) && !d.isBarred(officer, next)
+	return d.isAtWorkAs(officer, next.assignee) && d.readsOnArrival(officer, next.assignee) &&
+		!d.isBarred(officer, next)
 }
 
 // isBarred reports whether the separation of duties would stop the officer from making at least one transition of the
@@ -153,7 +154,8 @@ func (d *decider) canTake(officer string, next transitionPlan) bool {
 // events that disqualify a person. The planned transition counts as already made.
 func (d *env) isBarred(officer string, next transitionPlan) bool {
 	hasMade := func(event string) bool {
-		isMakingIt := next.transition != nil && next.transition.Event == event && slices.Contains(next.makers[:], officer)
+		isMakingIt := next.transition != nil && next.transition.Event == event &&
+			slices.Contains(next.makers[:], officer)
 		return isMakingIt || slices.Contains(d.c.Fold.Actions, casefile.Action{Event: event, Person: officer})
 	}
 
@@ -189,7 +191,9 @@ func (d *decider) withNamedOfficer(next transitionPlan, now time.Time) (journal.
 		return journal.Assignee{}, d.refuseWithNames(casefile.CodeNeeds, reason, casefile.OfficerName)
 	}
 	if d.isBarred(officer, next) {
-		return journal.Assignee{}, d.refuseWithNames(casefile.CodeNeeds, textBarredAssignee(officer), casefile.OfficerName)
+		return journal.Assignee{}, d.refuseWithNames(
+			casefile.CodeNeeds, textBarredAssignee(officer), casefile.OfficerName,
+		)
 	}
 	if back := BackAtWork(d.view, d.cal, officer, now); !back.IsZero() {
 		reason := textAway(officer, d.cal.Zone().Format(back, "{date} 15:04"), d.officersWhoCanTake(next))

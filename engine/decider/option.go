@@ -147,7 +147,13 @@ func (cmd *Command) disables(o Option) bool {
 }
 
 func optionOf(m *procedure.Machine, c *casefile.Case, trans *procedure.Transition) Option {
-	return Option{Event: trans.Event, Title: trans.Title, By: trans.By, Needs: currentNeeds(m, c, trans, trans.Needs), Transition: trans}
+	return Option{
+		Event:      trans.Event,
+		Title:      trans.Title,
+		By:         trans.By,
+		Needs:      currentNeeds(m, c, trans, trans.Needs),
+		Transition: trans,
+	}
 }
 
 // isManual reports whether trans can be chosen by a command, as opposed to being made only automatically or only by the

@@ -33,7 +33,9 @@ func (d *env) refuse(code casefile.Code, reason i18n.Text, names ...string) erro
 	// For these two codes, names are the invalid inputs, so report each as a field error.
 	if d.cmd != nil && (code == casefile.CodeNeeds || code == casefile.CodePastDate) {
 		for _, name := range refusal.Names {
-			refusal.Fields = append(refusal.Fields, casefile.FieldError{Key: name, Problem: d.problemOf(name), Reason: reason})
+			refusal.Fields = append(refusal.Fields, casefile.FieldError{
+				Key: name, Problem: d.problemOf(name), Reason: reason,
+			})
 		}
 	}
 
@@ -144,7 +146,9 @@ func (d *env) refuseUnit(key string) error {
 
 // refuseAmount returns the refusal for a command that asks to extend the named timer but may not.
 func (d *env) refuseAmount(reason i18n.Text, timer string) error {
-	return withFieldError(d.refuse(casefile.CodeTimer, reason, timer), casefile.ExtendPrefix+timer, casefile.NotAccepted)
+	return withFieldError(
+		d.refuse(casefile.CodeTimer, reason, timer), casefile.ExtendPrefix+timer, casefile.NotAccepted,
+	)
 }
 
 // refuseAtMost returns the refusal for a transition that has already been made as often as its at_most allows.
@@ -175,7 +179,9 @@ func (d *env) listAllowed(r *casefile.Refusal, now time.Time) {
 		options = optionsFor(d.m, d.org, d.c, sender, now)
 	}
 	// Omit transitions that are blocked by a waiting period, and disabled events, because they would be refused too.
-	options = slices.DeleteFunc(options, func(o Option) bool { return o.Transition != nil && d.mustWait(o.Transition, now) })
+	options = slices.DeleteFunc(options, func(o Option) bool {
+		return o.Transition != nil && d.mustWait(o.Transition, now)
+	})
 	options = slices.DeleteFunc(options, d.cmd.disables)
 
 	// After most refusals, the same event may succeed with different input, so it stays in the list. These two refusals

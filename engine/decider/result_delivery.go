@@ -51,7 +51,8 @@ func (d *env) checkAddress(needs ...[]procedure.Need) error {
 	if !choosesPost || d.cmd.Recipient.HasAddress || d.hasInput(procedure.Address) {
 		return nil
 	}
-	if d.waive&WaiveNeeds != 0 || !procedure.HasNeed(slices.Concat(needs...), procedure.Address) || !d.mayFill(procedure.Address) {
+	if d.waive&WaiveNeeds != 0 || !procedure.HasNeed(slices.Concat(needs...), procedure.Address) ||
+		!d.mayFill(procedure.Address) {
 		return nil
 	}
 

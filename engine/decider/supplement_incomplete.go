@@ -129,9 +129,9 @@ func owedSinceOpening(m *procedure.Machine, c *casefile.Case, trans *procedure.T
 	return nil
 }
 
-// pendingSupplementRequest returns the transition that asks the applicant for the documents which were missing when c was opened. It
-// returns nil if that request has already been made, if no such document is still missing, or if the current state has
-// no such transition.
+// pendingSupplementRequest returns the transition that asks the applicant for the documents which were missing when c
+// was opened. It returns nil if that request has already been made, if no such document is still missing, or if the
+// current state has no such transition.
 func pendingSupplementRequest(m *procedure.Machine, c *casefile.Case) *procedure.Transition {
 	if len(c.Fold.LackedAtOpening) == 0 {
 		return nil
@@ -206,7 +206,9 @@ func (d *env) checkLackedAtOpening() error {
 
 	for _, name := range d.cmd.Lacks {
 		if !d.m.Open.AcceptsInput(name) {
-			return d.refuse(casefile.CodeNeeds, textFieldError(labelLacks, textNotNeeded(d.titleOf(name))), procedure.NeedLacks)
+			return d.refuse(
+				casefile.CodeNeeds, textFieldError(labelLacks, textNotNeeded(d.titleOf(name))), procedure.NeedLacks,
+			)
 		}
 		if d.hasInput(name) {
 			reason := i18n.T("«%s» cannot be both handed in and missing", d.titleOf(name))
@@ -229,7 +231,8 @@ func (d *env) checkRequestFollows(to *procedure.State) error {
 // completesOpening reports whether the actor opened the case with documents missing, and trans is the outstanding
 // request that asks the applicant for them.
 func (d *env) completesOpening(trans *procedure.Transition) bool {
-	return pendingSupplementRequest(d.m, d.c) == trans && slices.Contains(d.c.Fold.Actions, casefile.Action{Event: journal.EventOpen, Person: d.cmd.Actor})
+	return pendingSupplementRequest(d.m, d.c) == trans &&
+		slices.Contains(d.c.Fold.Actions, casefile.Action{Event: journal.EventOpen, Person: d.cmd.Actor})
 }
 
 // authoriseTransition returns an error if the actor may not make trans. whom is the person on whose behalf the actor

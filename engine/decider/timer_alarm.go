@@ -174,7 +174,9 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 	// that situation. Entering another state clears it, so the lookup cannot fail.
 	if event := d.c.Fold.ParentTransition; event != "" {
 		transition := state.Transition(event)
-		d.offer(first, alarm{at: asSoonAsPossible, rank: rankTransition, name: event, transition: transition, byParent: true})
+		d.offer(first, alarm{
+			at: asSoonAsPossible, rank: rankTransition, name: event, transition: transition, byParent: true,
+		})
 	}
 
 	d.offerAnswer(first, state)

@@ -22,7 +22,8 @@ func (d *decider) extendTimers(draft *journal.Entry, way route) error {
 	// extend the timers again, because the inherited timers already include that time. A transition that stays in its
 	// state never needs repeating, so it is a new extension.
 	transition := way.transition
-	isRepeated := !staysInState(transition) && casefile.CountOf(d.c.EventCounts, transition.Event) < d.c.InheritedExtensions(transition.Event)
+	isRepeated := !staysInState(transition) &&
+		casefile.CountOf(d.c.EventCounts, transition.Event) < d.c.InheritedExtensions(transition.Event)
 	if isRepeated {
 		return nil
 	}

@@ -172,7 +172,8 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 //
 // A state that only waits for a date expects no answer, so its timeout does not count.
 func (d *env) endsInSilence(a *alarm, to *procedure.State) bool {
-	isTimeout := a.transition.Automatic() && (a.transition.After.Kind == procedure.TriggerLimit || d.triggerTimer(a.transition) != nil)
+	isTimeout := a.transition.Automatic() &&
+		(a.transition.After.Kind == procedure.TriggerLimit || d.triggerTimer(a.transition) != nil)
 	isChild := d.c.Parent.Case != ""
 	endsCase := to != nil && to.Final()
 	return isTimeout && isChild && endsCase && d.c.Wait != procedure.WaitsForDate

@@ -280,7 +280,8 @@ func (d *env) correctPromise(draft *journal.Entry) error {
 // is so if the case has made a transition that accepts the field and can issue an apology.
 func (d *env) wasNeededByApology(name string) bool {
 	takesIt := func(transition *procedure.Transition) bool {
-		return casefile.CountOf(d.c.EventCounts, transition.Event) > 0 && transition.MayIssue(procedure.Apology) && transition.AcceptsInput(name)
+		return casefile.CountOf(d.c.EventCounts, transition.Event) > 0 &&
+			transition.MayIssue(procedure.Apology) && transition.AcceptsInput(name)
 	}
 	for _, state := range d.m.States {
 		if slices.ContainsFunc(state.Transitions, takesIt) {

@@ -83,7 +83,9 @@ func (d *env) transferForm(o *Option, refused error, _ time.Time) error {
 func (d *decider) transfer(e *journal.Entry) error {
 	district := d.cmd.District
 	e.Kind = journal.Transferred
-	e.TransferredTo = journal.CaseRef{Case: childID(d.c.ID, journal.EventTransfer+" "+district, e.Seq), District: district}
+	e.TransferredTo = journal.CaseRef{
+		Case: childID(d.c.ID, journal.EventTransfer+" "+district, e.Seq), District: district,
+	}
 	e.BreaksOriginalDue = d.transferBreaksOriginalDue(e.At)
 	d.recordDeparture(e, d.departureBy(e.Actor, e.For, byAssignee))
 	return d.endInPlace(e, procedure.Transferred)

@@ -199,7 +199,9 @@ func (d *decider) resolveAssignee(draft *journal.Entry, way route, badInput erro
 // holds the branch that was chosen. It returns a refusal if no unit can be chosen, or if the command names a unit that
 // is not acceptable. Even then, all fields of the plan except assignee are valid.
 func (d *decider) resolveUnit(draft *journal.Entry, way route) (next transitionPlan, err error) {
-	next = transitionPlan{route: way, choice: unitChoice{children: d.cmd.Units, isAutomatic: d.cmd.Actor == journal.Parent}}
+	next = transitionPlan{
+		route: way, choice: unitChoice{children: d.cmd.Units, isAutomatic: d.cmd.Actor == journal.Parent},
+	}
 	switch {
 	case way.to != nil:
 		next.departure = d.departureBy(draft.Actor, draft.For, way.transition.By)
@@ -244,8 +246,8 @@ func (d *decider) refuseTransition(draft *journal.Entry, next transitionPlan, re
 	return refused
 }
 
-// leavesBranchUnknown reports whether invalid input makes it impossible to tell which branch trans would take. If so, the
-// caller cannot go on to validate the input that the branch needs.
+// leavesBranchUnknown reports whether invalid input makes it impossible to tell which branch trans would take. If so,
+// the caller cannot go on to validate the input that the branch needs.
 //
 // The refused parameter is the error from validating the input. The result is true if a guard may depend on an invalid
 // field, or if the error does not concern particular fields. A guard may depend on the field procedure.Place without

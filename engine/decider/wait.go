@@ -21,8 +21,8 @@ var (
 	textWaitShortened      = i18n.T("an action cannot shorten the waiting period; if the date is wrong, ask for a correction")
 )
 
-// isInWaitingPeriod reports whether, at time now, the case is in a mandatory waiting period that has not ended, such as the
-// days for which a notice must be posted in public. During such a period, transitions that would cut it short are
+// isInWaitingPeriod reports whether, at time now, the case is in a mandatory waiting period that has not ended, such as
+// the days for which a notice must be posted in public. During such a period, transitions that would cut it short are
 // refused.
 func (d *env) isInWaitingPeriod(now time.Time) bool {
 	// A preview of the due date makes all its transitions at once, so it must not be held up. The test for an ended

@@ -229,7 +229,9 @@ func (s *search) longestAbleToApologise(deadline time.Time) (longest attribution
 		return attribution.Party{}, false
 	}
 
-	unit := slices.MaxFunc(able.WithoutOfficers(), func(a, b attribution.Charge) int { return cmp.Compare(a.Time, b.Time) })
+	unit := slices.MaxFunc(able.WithoutOfficers(), func(a, b attribution.Charge) int {
+		return cmp.Compare(a.Time, b.Time)
+	})
 	for _, own := range able {
 		if own.Party.WithoutOfficer() == unit.Party && 2*own.Time > unit.Time {
 			return own.Party, true

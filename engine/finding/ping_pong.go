@@ -99,7 +99,9 @@ type exchange struct {
 func (c chain) exchanges() []exchange {
 	var handovers []loop.Handover
 	for i := 1; i < len(c); i++ {
-		handover := loop.Handover{Seq: int64(i), From: c[i-1].Assignee, To: c[i].Assignee, SendsBack: c[i].Route.IsReturn()}
+		handover := loop.Handover{
+			Seq: int64(i), From: c[i-1].Assignee, To: c[i].Assignee, SendsBack: c[i].Route.IsReturn(),
+		}
 		handovers = append(handovers, handover)
 	}
 

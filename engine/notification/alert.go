@@ -91,9 +91,9 @@ func (nf *notifier) alertOfReset(ctx context.Context, district, officer, invitat
 	return nf.storeAlert(ctx, district, invitation, alert{To: to, By: by, At: now})
 }
 
-// alertsOfLoginChanges returns security alerts for the officers whose login or e-mail address is about to change, because such
-// a change could take over their account. Each alert goes to the officer's former address, so call it before the new
-// details are stored. The caller must store or send the returned items.
+// alertsOfLoginChanges returns security alerts for the officers whose login or e-mail address is about to change,
+// because such a change could take over their account. Each alert goes to the officer's former address, so call it
+// before the new details are stored. The caller must store or send the returned items.
 //
 // The names parameter holds the officers' new details, as store items. The by parameter identifies who makes the
 // change.
@@ -178,7 +178,9 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 	if err != nil {
 		return err
 	}
-	ofErasure, err := nf.alertsOfLoginChanges(ctx, sending.district.ConfigLog, []store.Item{kv.Name.Deletion(officer)}, by, now)
+	ofErasure, err := nf.alertsOfLoginChanges(
+		ctx, sending.district.ConfigLog, []store.Item{kv.Name.Deletion(officer)}, by, now,
+	)
 	if err != nil {
 		return err
 	}

@@ -66,8 +66,8 @@ func (c *compiler) checkApplicantsNeeds(transition *Transition, path string, nee
 	}
 }
 
-// affectsLimit reports whether a field's value can affect a time limit, such as a shorter limit for urgent cases. It also
-// follows the value into any child cases that receive it.
+// affectsLimit reports whether a field's value can affect a time limit, such as a shorter limit for urgent cases. It
+// also follows the value into any child cases that receive it.
 func (c *compiler) affectsLimit(field *Field) bool {
 	if field.Personal { // time limits cannot read personal data
 		return false
@@ -198,7 +198,9 @@ func (m *Machine) limitReads(field string) bool {
 		return state.Within.reads(field) ||
 			slices.ContainsFunc(state.Steps, func(step OfficeStep) bool { return step.Within.reads(field) }) ||
 			slices.ContainsFunc(state.Opens, func(child Child) bool { return child.Within.reads(field) }) ||
-			slices.ContainsFunc(state.Transitions, func(transition *Transition) bool { return transition.lastsUntil(field) })
+			slices.ContainsFunc(state.Transitions, func(transition *Transition) bool {
+				return transition.lastsUntil(field)
+			})
 	})
 }
 

@@ -206,7 +206,8 @@ func (c *compiler) checkTrigger(path string, transition *TransitionDef) {
 		c.checkTimerName(path+".after", trigger.Timer)
 	}
 
-	hasKeysOfPerson := len(transition.By)+len(transition.NotBy)+len(transition.Needs)+len(transition.Extends)+transition.AtMost > 0
+	hasKeysOfPerson := len(transition.By)+len(transition.NotBy)+len(transition.Needs)+
+		len(transition.Extends)+transition.AtMost > 0
 	needsPerson := func(b BranchDef) bool { return len(b.Needs) > 0 || !b.Refuse.IsZero() }
 	if hasKeysOfPerson || transition.sendsBack() || slices.ContainsFunc(transition.Choose, needsPerson) {
 		c.addError("C14", path)

@@ -182,9 +182,9 @@ func (gc *guardCheck) checkPeriodRead(e ast.Expr) {
 // against the valid outcomes.
 var outcomeField = &Field{Name: "outcomes", Type: Enum, Values: toStrings(outcomes)}
 
-// possibleValues returns the possible values of the CEL expression e, in the form of a Field. The caller uses it to detect a
-// comparison with an impossible value, such as a misspelt state name. It recognises three kinds of expression, and
-// returns nil for any other:
+// possibleValues returns the possible values of the CEL expression e, in the form of a Field. The caller uses it to
+// detect a comparison with an impossible value, such as a misspelt state name. It recognises three kinds of expression,
+// and returns nil for any other:
 //
 //   - a declared field, such as data.kind
 //   - the state or outcome of a child case, such as children.fire.state

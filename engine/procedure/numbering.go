@@ -203,7 +203,12 @@ func linksOf(m *Machine, transition *Transition) []Link {
 			continue
 		}
 
-		link := Link{Transition: transition, To: to, SendsBack: branch.SendsBack, asksForDocuments: asksForDocuments(transition, branch)}
+		link := Link{
+			Transition:       transition,
+			To:               to,
+			SendsBack:        branch.SendsBack,
+			asksForDocuments: asksForDocuments(transition, branch),
+		}
 		if branch.When == nil && !choosesEnding {
 			links = slices.Insert(links, 0, link)
 		} else {

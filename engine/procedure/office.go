@@ -448,9 +448,13 @@ func ForwardTitle(step i18n.Text, i int) i18n.Text {
 // therefore also asks for that transition's inputs, unless an earlier step has collected them.
 func (r *stepRun) forward(i int) TransitionDef {
 	step := r.steps[i]
-	transition := TransitionDef{Event: step.Name, Title: ForwardTitle(cmp.Or(step.Title, step.Duty), i), Needs: step.Needs}
+	transition := TransitionDef{
+		Event: step.Name, Title: ForwardTitle(cmp.Or(step.Title, step.Duty), i), Needs: step.Needs,
+	}
 
-	isOtherAnswer := slices.ContainsFunc(r.answers[1:], func(answer *TransitionDef) bool { return answer.Event == step.Name })
+	isOtherAnswer := slices.ContainsFunc(r.answers[1:], func(answer *TransitionDef) bool {
+		return answer.Event == step.Name
+	})
 	if IsReservedEvent(step.Name) || isOtherAnswer {
 		transition.Event += "_done"
 	}
@@ -462,7 +466,9 @@ func (r *stepRun) forward(i int) TransitionDef {
 
 	onward := r.answers[0]
 	transition.To = answerPrefix + onward.Event
-	transition.Needs = MergeNeeds(transition.Needs, slices.DeleteFunc(slices.Clone(onward.allNeeds()), r.isCollectedEarlier))
+	transition.Needs = MergeNeeds(
+		transition.Needs, slices.DeleteFunc(slices.Clone(onward.allNeeds()), r.isCollectedEarlier),
+	)
 	return transition
 }
 

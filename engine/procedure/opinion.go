@@ -59,8 +59,8 @@ func (m *Machine) Advisory() *Child {
 	return &Child{Name: AdvisoryRequest, Procedure: m.advisory.Name, With: with}
 }
 
-// allowsAdvisoryOpinion reports whether an officer may ask any office for an advisory opinion on a case of this procedure. A
-// confidential case does not allow that, because the office would receive all of its data.
+// allowsAdvisoryOpinion reports whether an officer may ask any office for an advisory opinion on a case of this
+// procedure. A confidential case does not allow that, because the office would receive all of its data.
 //
 // The result is also false for the generated procedure of a request, which is a child case at another office. Only
 // ordinary cases can ask for advice.
@@ -212,8 +212,8 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	}
 }
 
-// isSameRequest reports whether two declarations ask for the same opinion: from the same office, on the same terms and with
-// the same data. Their When conditions may differ.
+// isSameRequest reports whether two declarations ask for the same opinion: from the same office, on the same terms and
+// with the same data. Their When conditions may differ.
 //
 // Several states may ask for an opinion under one name. They share one generated procedure, so their declarations must
 // match.

@@ -28,7 +28,9 @@ func (m *Machine) WithStatesRenamed(rename func(string) string) *Machine {
 	renamed.States = mapSlice(m.States, func(old *State) *State {
 		state := *old
 		state.Name = rename(old.Name)
-		state.Transitions = mapSlice(old.Transitions, func(transition *Transition) *Transition { return transition.withStatesRenamed(rename) })
+		state.Transitions = mapSlice(old.Transitions, func(transition *Transition) *Transition {
+			return transition.withStatesRenamed(rename)
+		})
 		state.Opens = mapSlice(old.Opens, func(child Child) Child {
 			// A request for another office's steps is named after its state. Other children have their own names.
 			if child.IsSteps() {

@@ -190,7 +190,9 @@ func (o *overview) addUnit(ctx context.Context, sum *partySum) (view.Party, erro
 // describeOtherParty returns the display form of a party that is not a unit. A party is whoever time is charged to, and
 // can also be an outside body or another district's front desk. The foundIn parameter is the district whose cases
 // involve the party.
-func (o *overview) describeOtherParty(ctx context.Context, party attribution.Party, foundIn string) (view.Party, error) {
+func (o *overview) describeOtherParty(
+	ctx context.Context, party attribution.Party, foundIn string,
+) (view.Party, error) {
 	described := o.described[foundIn].Party(party, o.At)
 	if party.District == "" {
 		return described, nil

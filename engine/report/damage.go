@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// streamUndamaged passes every record of a district's log to reader.visit, but skips the cases whose journals are damaged.
-// It adds those cases to the response's list of damaged cases instead.
+// streamUndamaged passes every record of a district's log to reader.visit, but skips the cases whose journals are
+// damaged. It adds those cases to the response's list of damaged cases instead.
 //
 // It finds the damaged cases before it starts, because a call of reader.visit cannot be undone. Otherwise the intact
 // start of a damaged journal would be counted as a case that nobody has finished.

@@ -111,7 +111,9 @@ func (s *survey) patterns(found []finding.OfficeFinding) []UnitPatterns {
 	for _, f := range found {
 		i := indexOrLen(units, func(u UnitPatterns) bool { return u.Unit == f.Unit })
 		if i == len(units) {
-			units = append(units, UnitPatterns{DistrictTitle: s.Title(), Unit: f.Unit, UnitTitle: s.unitTitleAtEnd(f.Unit)})
+			units = append(units, UnitPatterns{
+				DistrictTitle: s.Title(), Unit: f.Unit, UnitTitle: s.unitTitleAtEnd(f.Unit),
+			})
 		}
 		units[i].Findings = append(units[i].Findings, s.officeFinding(&f))
 	}

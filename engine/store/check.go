@@ -235,7 +235,9 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 			return invalid("the summary of an ended case still has an assignee or a due date")
 		}
 
-		err := checkText(row.Procedure, row.State, row.Outcome, row.Unit, row.Officer, row.Month, row.Found, row.WorklistRow)
+		err := checkText(
+			row.Procedure, row.State, row.Outcome, row.Unit, row.Officer, row.Month, row.Found, row.WorklistRow,
+		)
 		if err != nil {
 			return err
 		}

@@ -77,8 +77,8 @@ type wordCell struct {
 	continues   bool // whether the cell is merged with the cell above
 }
 
-// skippedElements lists the Word XML elements whose content is ignored. They hold either the state before a tracked change, or
-// a duplicate of text that appears elsewhere.
+// skippedElements lists the Word XML elements whose content is ignored. They hold either the state before a tracked
+// change, or a duplicate of text that appears elsewhere.
 var skippedElements = []string{"fallback", "movefrom", "pprchange", "tcprchange", "trprchange"}
 
 // visit handles one XML token of a Word document's body. It collects the visible text, and writes each finished

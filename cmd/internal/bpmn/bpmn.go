@@ -158,7 +158,9 @@ func (g *drawing) columnOf(s *procedure.State) *column {
 	}
 	for _, transition := range s.Transitions {
 		exits := g.exitsOf(transition)
-		isEverywhere := slices.ContainsFunc(g.everywhere, func(d procedure.TransitionDef) bool { return d.Event == transition.Event })
+		isEverywhere := slices.ContainsFunc(g.everywhere, func(d procedure.TransitionDef) bool {
+			return d.Event == transition.Event
+		})
 		switch {
 		// Draw no arrow for a transition that stays in the state. Also draw none for a transition that is declared
 		// under "everywhere" and only ends the case, because its arrow would be repeated at nearly every task.

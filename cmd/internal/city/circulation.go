@@ -423,7 +423,9 @@ func pushUp(p *process) {
 
 	// If the officer was on leave for part of the wait, the delay may not be misconduct.
 	if runningTime(p.cal, since, p.city.now, p.absencesOf(assignee.Officer)) < p.cal.Between(since, p.city.now) {
-		p.label(Label{Indicator: "passed-on", From: since, Units: []string{assignee.Unit}, Ambiguous: "the assignee took leave"})
+		p.label(Label{
+			Indicator: "passed-on", From: since, Units: []string{assignee.Unit}, Ambiguous: "the assignee took leave",
+		})
 	}
 
 	// Have the higher unit complete the step. Otherwise the case might come back with something new, which would excuse

@@ -30,9 +30,9 @@ func (c *City) labelLateCases() error {
 	return nil
 }
 
-// latestTimerStart returns when the case's clock last started: the latest start time among its active timers, or zero if none
-// is active. For a case that has ended, it considers all timers. mergeDelays uses this time to tell whether two delays
-// belong together.
+// latestTimerStart returns when the case's clock last started: the latest start time among its active timers, or zero
+// if none is active. For a case that has ended, it considers all timers. mergeDelays uses this time to tell whether two
+// delays belong together.
 func (p *process) latestTimerStart() (started time.Time) {
 	for _, k := range p.latest.Timers {
 		if k.Active || p.latest.Outcome != "" {

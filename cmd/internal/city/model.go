@@ -271,7 +271,9 @@ func apologises(at site, s *procedure.State, trans *procedure.Transition) bool {
 // addsDocument reports whether a transition requires a document, and leaves the case in its state.
 func addsDocument(at site, s *procedure.State, trans *procedure.Transition) bool {
 	return at.target(trans, s.Name) == "" &&
-		slices.ContainsFunc(trans.Needs, func(n procedure.Need) bool { return !n.Optional && at.Document(n.Name) != nil })
+		slices.ContainsFunc(trans.Needs, func(n procedure.Need) bool {
+			return !n.Optional && at.Document(n.Name) != nil
+		})
 }
 
 // withdraws reports whether a transition withdraws the application, and may be made by an officer as well as by the

@@ -115,7 +115,8 @@ func (p *process) waitWithinStep(minutes int) bool {
 func (p *process) applicantCanAct() bool {
 	return slices.ContainsFunc(p.current().Transitions, func(trans *procedure.Transition) bool {
 		to := p.target(trans, p.latest.State)
-		return slices.Contains(trans.By, procedure.ByApplicant) && (to == "" || p.direction(to, p.latest.State) > toFailure)
+		return slices.Contains(trans.By, procedure.ByApplicant) &&
+			(to == "" || p.direction(to, p.latest.State) > toFailure)
 	})
 }
 
@@ -304,7 +305,8 @@ func (p *process) actor() (actor, onBehalfOf string) {
 		}
 	}
 
-	officer := cmp.Or(assignee.Officer, p.assignedOfficer) // the officer whom takeOn has chosen need not have claimed the case
+	// The officer whom takeOn has chosen need not have claimed the case.
+	officer := cmp.Or(assignee.Officer, p.assignedOfficer)
 	// A draft that another unit sends back may land with the officer who reviewed it. Give it to its author instead.
 	// Nobody may approve a draft that they have submitted, so if the reviewer submitted it too, a unit of two officers
 	// would have nobody left to approve it.
@@ -572,7 +574,8 @@ func (p *process) nextState(options []decider.Option) string {
 		if again == "" || p.order[to] < p.order[again] {
 			again = to
 		}
-		if !(p.transitionsMade[o.Event] && p.leadsToWait(p.current(), o.Transition)) && (best == "" || p.order[to] < p.order[best]) {
+		if !(p.transitionsMade[o.Event] && p.leadsToWait(p.current(), o.Transition)) &&
+			(best == "" || p.order[to] < p.order[best]) {
 			best = to
 		}
 	}

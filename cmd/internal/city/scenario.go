@@ -156,7 +156,8 @@ func (at site) canBounce(s *procedure.State) bool { return !isReview(s) && at.re
 // of times. The simulation needs such a state to make a case go back and forth between two units.
 func (at site) returnsToOtherUnit(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Transitions, func(trans *procedure.Transition) bool {
-		return returnsCase(at, s, trans) && trans.AtMost == 0 && !at.sameUnits(s.Owner, at.State(at.target(trans, s.Name)).Owner)
+		return returnsCase(at, s, trans) && trans.AtMost == 0 &&
+			!at.sameUnits(s.Owner, at.State(at.target(trans, s.Name)).Owner)
 	})
 }
 
@@ -236,7 +237,9 @@ func allowsEscalation(at site) bool {
 // acceptsLooseDocuments reports whether the procedure lets an applicant supply requested documents while the case stays
 // in its state.
 func acceptsLooseDocuments(at site) bool {
-	return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool { return attachesDocument(at, s, trans) })
+	return at.anyTransition(func(s *procedure.State, trans *procedure.Transition) bool {
+		return attachesDocument(at, s, trans)
+	})
 }
 
 // hasLongTimer reports whether the procedure can allow a case more than two working days. The scenario in which an

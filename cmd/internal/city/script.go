@@ -79,8 +79,8 @@ func (p *process) isWorkDue() bool {
 	return v.Outcome == "" && v.WaitsFor == "" && !v.Suspended && !v.Due.IsZero()
 }
 
-// hasDaysLeft reports whether the case's nearest deadline is more than two working days away, which gives a script time to
-// act out a delay. It ignores expired timers, and returns false if no timer is running.
+// hasDaysLeft reports whether the case's nearest deadline is more than two working days away, which gives a script time
+// to act out a delay. It ignores expired timers, and returns false if no timer is running.
 func (p *process) hasDaysLeft() bool {
 	due := p.firstTimerDue()
 	return due != nil && p.minutesUntil(due()) > 2*workingDay

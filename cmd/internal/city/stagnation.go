@@ -72,7 +72,8 @@ func (p *process) bringDocuments() {
 // step is late and the rule for detecting idle cases should report it.
 func leaveInPool(p *process) {
 	p.runUntil(func() bool {
-		return p.isWorkDue() && p.latest.Assignee.Officer == "" && len(p.actorsIn(procedure.ByAssignee)) > 1 && p.city.chance(50)
+		return p.isWorkDue() && p.latest.Assignee.Officer == "" &&
+			len(p.actorsIn(procedure.ByAssignee)) > 1 && p.city.chance(50)
 	})
 	p.idlePast(p.thresholdFrom("after", p.city.now), 4, 30)
 }

@@ -232,9 +232,9 @@ const BeforeConfirmLayout = "motcua-before-2006-01-02-1504.db"
 
 // backUpBeforeClockJump makes an extra backup, which is never deleted automatically. It does nothing if b.Folder is "".
 //
-// When the system clock jumps, somebody must confirm that the new time is correct, and backUpBeforeClockJump runs just before
-// that. If the clock was wrong after all, journal entries dated in the future cannot be undone, but the operator can
-// restore this backup.
+// When the system clock jumps, somebody must confirm that the new time is correct, and backUpBeforeClockJump runs just
+// before that. If the clock was wrong after all, journal entries dated in the future cannot be undone, but the operator
+// can restore this backup.
 func (b *Backups) backUpBeforeClockJump(ctx context.Context) error {
 	if b.Folder == "" {
 		return nil

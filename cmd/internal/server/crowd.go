@@ -31,9 +31,9 @@ const (
 	maxUnreadResponses = maxConnections / 8
 )
 
-// disableKeepAlivesWhenCrowded stops clients from occupying all of a server's connections indefinitely by sending an occasional
-// request. It disables keep-alives when the number of open connections exceeds three quarters of the limit. It enables
-// them again when the number has fallen to half of the limit.
+// disableKeepAlivesWhenCrowded stops clients from occupying all of a server's connections indefinitely by sending an
+// occasional request. It disables keep-alives when the number of open connections exceeds three quarters of the limit.
+// It enables them again when the number has fallen to half of the limit.
 //
 // It does this by setting s.ConnState, and that hook also guards against slow request headers. Each new connection
 // stays in the given [waitingRoom] until its state first changes, which in HTTP/1 means that a header has arrived. A
@@ -120,8 +120,8 @@ func (room *waitingRoom) enterWith(ticket any, conn net.Conn) {
 	room.places[ticket] = room.queue.PushBack(&waiter{ticket: ticket, conn: conn, since: time.Now()})
 }
 
-// evictLongestWaiting makes space in the room by closing and removing the connection that has waited longest, after any credit
-// from [waitingRoom.grant]. The caller must hold room.mu, and the room must not be empty.
+// evictLongestWaiting makes space in the room by closing and removing the connection that has waited longest, after any
+// credit from [waitingRoom.grant]. The caller must hold room.mu, and the room must not be empty.
 func (room *waitingRoom) evictLongestWaiting() {
 	slowest := room.queue.Front().Value.(*waiter)
 	for place := room.queue.Front(); place != nil; place = place.Next() {

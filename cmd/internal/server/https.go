@@ -144,8 +144,8 @@ func (s *Settings) ListenHTTPS(ctx context.Context, log *slog.Logger) (*HTTPSLis
 	return listener, nil
 }
 
-// listenerURL returns the URL at which other machines can reach an HTTPS listener, such as "https://192.168.1.5:8443". If
-// the listener is bound to all interfaces, the URL uses [OwnAddress].
+// listenerURL returns the URL at which other machines can reach an HTTPS listener, such as "https://192.168.1.5:8443".
+// If the listener is bound to all interfaces, the URL uses [OwnAddress].
 func listenerURL(at netip.AddrPort) (string, error) {
 	address := at.Addr().Unmap()
 	if address.IsUnspecified() {

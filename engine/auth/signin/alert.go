@@ -19,8 +19,8 @@ import (
 const (
 	// tokenNotice is the longest advance warning that administrators get before an API token expires.
 	tokenNotice = 14 * 24 * time.Hour
-	// temporaryTokenLifetime is the lifetime below which a token is assumed to be temporary, so that its expiry needs no
-	// warning.
+	// temporaryTokenLifetime is the lifetime below which a token is assumed to be temporary, so that its expiry needs
+	// no warning.
 	temporaryTokenLifetime = 7 * 24 * time.Hour
 )
 

@@ -55,7 +55,9 @@ const idLength = 12
 // The token stops working early if it is revoked or if the officer leaves. Some posts, such as head of a unit, require
 // two-factor authentication. If an officer without such a post creates a token and later gets such a post, the token is
 // rejected for as long as the officer has the post.
-func (c *Client) NewToken(ctx context.Context, district, officer string, lifetime time.Duration) (authview.Token, error) {
+func (c *Client) NewToken(
+	ctx context.Context, district, officer string, lifetime time.Duration,
+) (authview.Token, error) {
 	district = cmp.Or(district, c.who.District)
 	officer = cmp.Or(officer, c.who.Officer)
 	if err := c.engine.InDistrict(district).Can(ctx, auth.OpTokenNew, officer); err != nil {

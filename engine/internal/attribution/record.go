@@ -159,7 +159,9 @@ func (r *recorder) addPeriod(m *procedure.Machine, c *casefile.Case, seq int64, 
 		return
 	}
 
-	span := Span{From: from, To: to, Entry: seq, Visit: r.visitOf(m, c), Assignee: c.Assignee, Wait: string(c.Awaited())}
+	span := Span{
+		From: from, To: to, Entry: seq, Visit: r.visitOf(m, c), Assignee: c.Assignee, Wait: string(c.Awaited()),
+	}
 	if c.Suspended() {
 		span.Wait = journal.WaitSuspended
 	}
@@ -195,7 +197,9 @@ func (r *recorder) cut(at time.Time) {
 func (r *recorder) gapOf(e *history.Entry) Span {
 	// If the time at which the applicant supplied documents was corrected later, use the corrected time.
 	if came := r.history.CorrectedSupply(e); !came.IsZero() {
-		return Span{From: whole(came), To: whole(e.At), Entry: e.Seq, Correction: journal.Moved, Assignee: e.Before.Assignee}
+		return Span{
+			From: whole(came), To: whole(e.At), Entry: e.Seq, Correction: journal.Moved, Assignee: e.Before.Assignee,
+		}
 	}
 	if e.Kind == journal.ReceivedEarlier && !slices.Contains(r.history.StatedReceipts(), e) {
 		return Span{}
@@ -206,7 +210,9 @@ func (r *recorder) gapOf(e *history.Entry) Span {
 		came, entered := whole(e.Effective), whole(e.At)
 		return Span{From: came, To: entered, Entry: e.Seq, Correction: journal.Moved, Assignee: e.Before.Assignee}
 	}
-	return Span{From: whole(e.Gap.From), To: whole(e.Gap.To), Entry: e.Seq, Correction: e.Kind, Assignee: e.Gap.Assignee}
+	return Span{
+		From: whole(e.Gap.From), To: whole(e.Gap.To), Entry: e.Seq, Correction: e.Kind, Assignee: e.Gap.Assignee,
+	}
 }
 
 // addGap inserts a gap into r.spans. A gap is a past period that the journal did not record correctly at the time, and
@@ -335,7 +341,9 @@ func (r *recorder) recordReplaced(replacement *history.History) {
 	// nobody.
 	if voided == nil {
 		r.lacksReplaced = true
-		unknown := Span{From: whole(c.Predecessor.ReceivedAt), To: whole(c.Opened), Entry: 1, Correction: journal.Voided}
+		unknown := Span{
+			From: whole(c.Predecessor.ReceivedAt), To: whole(c.Opened), Entry: 1, Correction: journal.Voided,
+		}
 		unknown.Unruled = Cause{Reason: Waiting}
 		r.spans = append(r.spans, unknown)
 		return

@@ -138,8 +138,8 @@ func refuseRevocation(h *history.History, seq int64) *casefile.Refusal {
 	}
 }
 
-// partiesCoveredBy returns the parties whose time is covered by a ruling. A ruling is a unit head's decision to excuse a
-// period or charge it to a unit. For each span covered, the result has both the party that was originally responsible
+// partiesCoveredBy returns the parties whose time is covered by a ruling. A ruling is a unit head's decision to excuse
+// a period or charge it to a unit. For each span covered, the result has both the party that was originally responsible
 // and the party responsible after any existing rulings. It may contain duplicates.
 func (a *Breakdown) partiesCoveredBy(terms *journal.Ruling) (parties []Party) {
 	for i := range a.Spans {

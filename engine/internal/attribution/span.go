@@ -186,8 +186,8 @@ func withoutEmpty(spans []Span) []Span {
 	return kept
 }
 
-// mergeAdjacent merges consecutive spans that differ only in their times, such as the spans before and after an officer adds a
-// note. The result reuses the array of spans.
+// mergeAdjacent merges consecutive spans that differ only in their times, such as the spans before and after an officer
+// adds a note. The result reuses the array of spans.
 func mergeAdjacent(spans []Span) []Span {
 	all := spans[:0]
 	for _, span := range spans {

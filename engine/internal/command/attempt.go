@@ -104,7 +104,9 @@ func (x executor) prepareFor(ctx context.Context, sub *submission, loaded *txn.L
 	// Require a program to say which entry it last saw. Otherwise its late answer could change a case that has moved on
 	// in the meantime. An opening has no earlier entry.
 	if sub.cmd.Actor == journal.Program && sub.cmd.IfMatch == "" && !isOpening {
-		refusal := &casefile.Refusal{Code: casefile.CodeIfMatchRequired, Event: sub.cmd.Event, Reason: ifMatchIsRequired}
+		refusal := &casefile.Refusal{
+			Code: casefile.CodeIfMatchRequired, Event: sub.cmd.Event, Reason: ifMatchIsRequired,
+		}
 		return nil, x.Refused(sub.key.District, sub.key.Case.String(), refusal)
 	}
 

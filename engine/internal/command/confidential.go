@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// allowOutsideSenders widens scope to accept two kinds of caller that most API calls reject: external programs that act for no
-// officer ("outsiders"), and the front desks of other districts. The event parameter is the event of the command being
-// sent.
+// allowOutsideSenders widens scope to accept two kinds of caller that most API calls reject: external programs that act
+// for no officer ("outsiders"), and the front desks of other districts. The event parameter is the event of the command
+// being sent.
 //
 // Desks are not accepted for [journal.EventAdmit], which gives a person access to a confidential case. Later checks
 // assume that anybody from another district who sends that event is an auditor, so a desk would escape its usual
@@ -49,9 +49,9 @@ func (x executor) findCaseToAdmitTo(ctx context.Context, ref string) (key store.
 	return key, actor, nil
 }
 
-// excludeFromChildren is called after an officer has been excluded from a confidential case. It excludes the officer from the
-// child cases immediately, because the officer could otherwise act in them until background work passes the exclusion
-// on. A failure is only logged, since the background work will still do that.
+// excludeFromChildren is called after an officer has been excluded from a confidential case. It excludes the officer
+// from the child cases immediately, because the officer could otherwise act in them until background work passes the
+// exclusion on. A failure is only logged, since the background work will still do that.
 func (x executor) excludeFromChildren(ctx context.Context, key store.Key, exclusion *journal.Entry) {
 	limited, cancel := x.Node.Cases.LimitCommand(context.WithoutCancel(ctx))
 	defer cancel()

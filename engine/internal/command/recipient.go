@@ -65,9 +65,11 @@ func (x executor) findRecipient(
 // The form for such a transition must say whether delivery by post still needs an address.
 func asksForDelivery(machine *procedure.Machine, file *casefile.Case) bool {
 	isDelivery := func(need procedure.Need) bool { return need.Name == procedure.ResultBy }
-	return file.Started() && slices.ContainsFunc(machine.State(file.State).Transitions, func(transition *procedure.Transition) bool {
-		return slices.ContainsFunc(transition.Needs, isDelivery) || slices.ContainsFunc(transition.Contact, isDelivery)
-	})
+	return file.Started() &&
+		slices.ContainsFunc(machine.State(file.State).Transitions, func(transition *procedure.Transition) bool {
+			return slices.ContainsFunc(transition.Needs, isDelivery) ||
+				slices.ContainsFunc(transition.Contact, isDelivery)
+		})
 }
 
 // findRecipientForForm calls [executor.findRecipient] to look up the applicant's delivery details for a form. It does

@@ -296,7 +296,9 @@ func (s *State) addIndicatorSet(r *Record) (reason i18n.Text) {
 		return canonical.Differs("key", r.Key, indicatorSet.Version())
 	}
 
-	s.indicatorSets = append(slices.Clip(s.indicatorSets), indicatorSetRecord{position: r.Position, indicatorSet: indicatorSet})
+	s.indicatorSets = append(slices.Clip(s.indicatorSets), indicatorSetRecord{
+		position: r.Position, indicatorSet: indicatorSet,
+	})
 	return i18n.Text{}
 }
 

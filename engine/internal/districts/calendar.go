@@ -116,7 +116,8 @@ func hoursChange(cal *calendar.Calendar, on calendar.Date, now time.Time) config
 	if on != 0 {
 		return configlog.HoursChange{From: on}
 	}
-	return configlog.HoursChange{From: cal.DateOf(now.Add(-calendar.Tick)) + 1} // at midnight, the new day has not begun
+	// at midnight, the new day has not begun
+	return configlog.HoursChange{From: cal.DateOf(now.Add(-calendar.Tick)) + 1}
 }
 
 // keepEarlierHours returns cal with a district's past office hours preserved, so that new hours do not alter the
@@ -327,7 +328,9 @@ func withOverrides(base *calendar.Data, o calendar.Overrides) (*calendar.Calenda
 // It warns if the file names a different calendar, or comes with a modified copy that is not an older edition. The base
 // parameter is the adopted calendar, or nil if there is none. The local function reads the files that came with the
 // district file.
-func overruledCalendar(file source.DistrictFile, local source.Lookup, base *calendar.Data) (warnings source.Diagnostics) {
+func overruledCalendar(
+	file source.DistrictFile, local source.Lookup, base *calendar.Data,
+) (warnings source.Diagnostics) {
 	if base == nil {
 		return nil
 	}

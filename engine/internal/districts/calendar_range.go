@@ -157,13 +157,15 @@ func (svc *Service) keepBaseCalendar(file *checkedFile, state *configlog.State) 
 	return nil
 }
 
-// currentBaseWithOverrides applies new overrides (a district's own office hours and days off) to the shared base calendar that the
-// district uses now. It is needed when the rest of a district file is applied, but the file's base calendar is not. The
-// configuration log does not always store the base calendar, so it is looked up by the given name.
+// currentBaseWithOverrides applies new overrides (a district's own office hours and days off) to the shared base
+// calendar that the district uses now. It is needed when the rest of a district file is applied, but the file's base
+// calendar is not. The configuration log does not always store the base calendar, so it is looked up by the given name.
 //
 // It returns nil if the lookup does not find the same edition and date range, or if the overrides are invalid for that
 // calendar.
-func (svc *Service) currentBaseWithOverrides(state *configlog.State, name string, overrides calendar.Overrides) *calendar.Calendar {
+func (svc *Service) currentBaseWithOverrides(
+	state *configlog.State, name string, overrides calendar.Overrides,
+) *calendar.Calendar {
 	base, _, err := svc.findBaseCalendar(&organisation.File{District: state.District, Calendar: name}, nil)
 	if err != nil {
 		return nil

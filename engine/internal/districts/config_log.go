@@ -109,7 +109,9 @@ func (svc *Service) AppendAt(
 func (svc *Service) AppendEvidence(
 	ctx context.Context, district, by string, build func(*configlog.State) ([]configlog.Record, error),
 ) error {
-	_, err := svc.AppendToConfigLog(ctx, district, func(state *configlog.State, now time.Time) ([]configlog.Record, error) {
+	_, err := svc.AppendToConfigLog(ctx, district, func(
+		state *configlog.State, now time.Time,
+	) ([]configlog.Record, error) {
 		records, err := build(state)
 		if err != nil {
 			return nil, err

@@ -58,9 +58,9 @@ func (o *organisations) serves(district, officer string) bool {
 	return org != nil && org.IsServing(officer)
 }
 
-// mayBeAuthor reports whether an officer can be recorded as the author of a district file. The officer must be on the staff
-// before the file is loaded. A completely new district has no staff yet, so any officer listed in its first file is
-// accepted.
+// mayBeAuthor reports whether an officer can be recorded as the author of a district file. The officer must be on the
+// staff before the file is loaded. A completely new district has no staff yet, so any officer listed in its first file
+// is accepted.
 func (o *organisations) mayBeAuthor(file *organisation.File, officer string) bool {
 	continued := o.allContinued(file)
 	isFirstFile := len(continued) == 0 && o.find(file.District) == nil

@@ -124,9 +124,10 @@ func filePlanID(on calendar.Date, by, fileName string) string {
 	return fmt.Sprintf("%s-%x", on, sum[:4])
 }
 
-// savingLookups returns a lookup that works like the given one, but also saves each file that it finds in p.Beside. It is
-// used while a district's configuration file is being scheduled. That file refers to other files, such as procedures,
-// which must still be available on the scheduled date. If the given lookup is nil, the result finds no files.
+// savingLookups returns a lookup that works like the given one, but also saves each file that it finds in p.Beside. It
+// is used while a district's configuration file is being scheduled. That file refers to other files, such as
+// procedures, which must still be available on the scheduled date. If the given lookup is nil, the result finds no
+// files.
 func (p *Plan) savingLookups(beside source.Lookup) source.Lookup {
 	var mu sync.Mutex // files are compiled in parallel
 	return func(name string) ([]byte, error) {
@@ -370,7 +371,9 @@ func (svc *Service) dropSuperseded(ctx context.Context, loaded *Loaded, until ti
 
 // warnOfPlan adds message to l.Warnings, as a warning about the scheduled file p.
 func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
-	l.Warnings = append(l.Warnings, source.Diagnostic{File: p.Name, Diagnostic: procedure.Diagnostic{Warning: true}, Message: message})
+	l.Warnings = append(l.Warnings, source.Diagnostic{
+		File: p.Name, Diagnostic: procedure.Diagnostic{Warning: true}, Message: message,
+	})
 }
 
 // plansFailedUntil returns the cut-off time for discarding a district's overdue plans (scheduled configuration

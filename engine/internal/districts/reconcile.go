@@ -84,7 +84,9 @@ func (svc *Service) standardOwnerOf(
 		return district, nil
 	}
 
-	readStandardOwner := func(ctx context.Context, names []string) (*configlog.State, error) { return read(ctx, names[0]) }
+	readStandardOwner := func(ctx context.Context, names []string) (*configlog.State, error) {
+		return read(ctx, names[0])
+	}
 	standardOwner, err := directory.Ask(ctx, svc.Node.Directory, district.StandardOwner(), readStandardOwner)
 	if errors.Is(err, directory.ErrNoDistrict) {
 		return nil, nil

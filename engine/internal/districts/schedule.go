@@ -168,10 +168,16 @@ func (d *Draft) OverruledFiles(after *configlog.State) (notes []i18n.Text) {
 
 		file := source.District(plan.Name, plan.File).File
 		for _, own := range file.Procedures {
-			check(own, d.StandardOwner.VersionFor(d.StandardOwner, own.Name, plan.At), after.VersionFor(after, own.Name, plan.At))
+			check(
+				own,
+				d.StandardOwner.VersionFor(d.StandardOwner, own.Name, plan.At),
+				after.VersionFor(after, own.Name, plan.At),
+			)
 		}
 		for _, common := range file.WardProcedures {
-			check(common, d.StandardOwner.CommonVersion(common.Name, plan.At), after.CommonVersion(common.Name, plan.At))
+			check(
+				common, d.StandardOwner.CommonVersion(common.Name, plan.At), after.CommonVersion(common.Name, plan.At),
+			)
 		}
 	}
 	return notes

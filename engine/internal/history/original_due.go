@@ -189,7 +189,8 @@ func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) 
 
 	promise := &OriginalDue{Due: given.Due, Postponements: postponementsOf(&given, cal)}
 	for i, postponement := range promise.Postponements {
-		promise.Postponements[i].IsInherited = postponement.Entry == 1 && !postponement.To.After(h.inheritedDate(given.Timer))
+		promise.Postponements[i].IsInherited = postponement.Entry == 1 &&
+			!postponement.To.After(h.inheritedDate(given.Timer))
 		if postponement.Entry == 1 && h.wasRestartedByPromptTransfer(timer) {
 			promise.Postponements[i].AttestedBy = journal.AttestedByProcedure
 		}

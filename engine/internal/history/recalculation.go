@@ -49,7 +49,9 @@ func (h *History) noteRecalculations(e *journal.Entry) {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
 		if change.Kind == sla.Recalculate && e.Kind == journal.Recomputed {
-			recalculation := Recalculation{Timer: change.Timer, Run: change.Run, OldDue: change.OldDue, Due: change.Due, Entry: e}
+			recalculation := Recalculation{
+				Timer: change.Timer, Run: change.Run, OldDue: change.OldDue, Due: change.Due, Entry: e,
+			}
 			recalculation.EndsLateness = EndsLateness(h.Case, change)
 			h.Recalculations = append(h.Recalculations, recalculation)
 		}
@@ -232,7 +234,9 @@ func (h *History) noteRecomputed(e *journal.Entry) {
 
 		timer := h.Case.Timer(change.Timer)
 		if timer != nil && timer.Active && timer.Expired {
-			recalculation := Recalculation{Timer: change.Timer, Run: timer.Run, OldDue: change.OldDue, Due: change.Due, Entry: e}
+			recalculation := Recalculation{
+				Timer: change.Timer, Run: timer.Run, OldDue: change.OldDue, Due: change.Due, Entry: e,
+			}
 			h.Recalculations = append(h.Recalculations, recalculation)
 		}
 	}

@@ -98,7 +98,8 @@ func (c *Case) FeeToPay() (amount *int64, text string) {
 // because it has nothing to do with this state's request. c.Definition must be loaded.
 func (c *Case) IsAnswer(state *procedure.State, transition *procedure.Transition) bool {
 	isOfEvent := func(own procedure.TransitionDef) bool { return own.Event == transition.Event }
-	return slices.ContainsFunc(c.Definition.State(state.Name).Transitions, isOfEvent) && !c.Machine.Withdraws(transition)
+	return slices.ContainsFunc(c.Definition.State(state.Name).Transitions, isOfEvent) &&
+		!c.Machine.Withdraws(transition)
 }
 
 // HasTransitionForApplicant reports whether any state of the case's procedure has a transition that the applicant may

@@ -15,7 +15,9 @@ import (
 // adopted". The key is the name of the procedure, and is not used for calendars.
 func (r *changeDescriber) adoptions(key string, old, now *[]configlog.Adoption) string {
 	changed := slices.DeleteFunc(deref(now), func(a configlog.Adoption) bool {
-		return slices.ContainsFunc(deref(old), func(before configlog.Adoption) bool { return reflect.DeepEqual(a, before) })
+		return slices.ContainsFunc(deref(old), func(before configlog.Adoption) bool {
+			return reflect.DeepEqual(a, before)
+		})
 	})
 
 	return joinMapped(changed, "; ", func(a configlog.Adoption) string {

@@ -69,9 +69,12 @@ func (c *Case) valueChanges(e *journal.Entry) []view.ValueChange {
 	var changes []view.ValueChange
 	for i := range e.Data {
 		fieldValue := &e.Data[i]
-		change := view.ValueChange{Name: fieldValue.Name, Title: c.title(c.Labels.Data, fieldValue.Name), New: c.readable(fieldValue)}
+		change := view.ValueChange{
+			Name: fieldValue.Name, Title: c.title(c.Labels.Data, fieldValue.Name), New: c.readable(fieldValue),
+		}
 		// A correction may also add a value that the case did not have.
-		if at := slices.IndexFunc(before.Data, func(old journal.FieldValue) bool { return old.Name == fieldValue.Name }); at >= 0 {
+		hasSameName := func(old journal.FieldValue) bool { return old.Name == fieldValue.Name }
+		if at := slices.IndexFunc(before.Data, hasSameName); at >= 0 {
 			change.Old = c.readable(&before.Data[at])
 		}
 		changes = append(changes, change)
@@ -237,7 +240,8 @@ func (c *Case) Caveat() string {
 	}
 
 	// One of those children may since have answered again, with an objection.
-	if slices.ContainsFunc(file.Children, func(ch casefile.Child) bool { return ch.IsRollbackPending() && file.Objects(&ch) }) {
+	objectsAgain := func(ch casefile.Child) bool { return ch.IsRollbackPending() && file.Objects(&ch) }
+	if slices.ContainsFunc(file.Children, objectsAgain) {
 		add("The new answer is an objection")
 	}
 

@@ -170,7 +170,8 @@ func (c *Case) readyMessage() string {
 func (c *Case) mayIssueMoreFiles() bool {
 	for _, transition := range c.Machine.State(c.File.State).Transitions {
 		for _, branch := range transition.Branches {
-			if slices.ContainsFunc(slices.Concat(transition.Issues, branch.Issues), procedure.IssuedDocument.IsAttachment) {
+			issued := slices.Concat(transition.Issues, branch.Issues)
+			if slices.ContainsFunc(issued, procedure.IssuedDocument.IsAttachment) {
 				return true
 			}
 		}

@@ -43,8 +43,8 @@ func (c *Case) stepsRequestOf(entry *journal.Entry) *casefile.Child {
 	return nil
 }
 
-// wasAnswerApplied reports whether a journal entry records another office's answer, and the case has since acted on that
-// answer.
+// wasAnswerApplied reports whether a journal entry records another office's answer, and the case has since acted on
+// that answer.
 //
 // A case can ask another office to do some of its steps. One entry records the office's answer, and a later entry makes
 // the transition that the office chose. Both have the same reason and documents, which should be shown only once.

@@ -25,7 +25,9 @@ func (c *Case) Options(options []decider.Option) []view.Option {
 		transitions = slices.Concat(states[i].Transitions, transitions)
 	}
 	transitionIndex := func(event string) int { // returns len(transitions) if event is not among them
-		return indexOrLen(transitions, func(transition procedure.TransitionDef) bool { return transition.Event == event })
+		return indexOrLen(transitions, func(transition procedure.TransitionDef) bool {
+			return transition.Event == event
+		})
 	}
 
 	docs := mapSlice(options, func(option decider.Option) view.Option {

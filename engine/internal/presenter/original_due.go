@@ -55,8 +55,9 @@ func (c *Case) originalDue() *view.OriginalDue {
 	return doc
 }
 
-// originalDueOutcome returns one sentence about the first due date that the applicant was given. If the date was postponed
-// or the case ended without a decision, the sentence says so and why. Otherwise it says whether the date was met.
+// originalDueOutcome returns one sentence about the first due date that the applicant was given. If the date was
+// postponed or the case ended without a decision, the sentence says so and why. Otherwise it says whether the date was
+// met.
 func (c *Case) originalDueOutcome(promise *history.OriginalDue) i18n.Text {
 	var reasons []i18n.Text
 	for _, delay := range promise.Postponements {

@@ -52,7 +52,8 @@ func (b *timelineBuilder) addChain() {
 
 	isHome := func(c ChainCase) bool { return c.District == b.c.File.District }
 	isAway := func(c ChainCase) bool { return !isHome(c) }
-	if home := slices.IndexFunc(b.c.EarlierCases, isHome); home >= 0 && slices.ContainsFunc(b.c.EarlierCases[home:], isAway) {
+	if home := slices.IndexFunc(b.c.EarlierCases, isHome); home >= 0 &&
+		slices.ContainsFunc(b.c.EarlierCases[home:], isAway) {
 		b.homeLane = laneKey{title: b.c.EarlierCases[home].DistrictTitle}
 	}
 }

@@ -42,7 +42,9 @@ func (b *timelineBuilder) addStayAtOffice(before, stay *attribution.Span) {
 // officeSteps returns timeline bars for the steps that another office did for the case. The request parameter is the
 // child case in which that office worked, and its Breakdown must not be nil. The stay parameter is the period to draw,
 // and the bars are clipped to it.
-func (b *timelineBuilder) officeSteps(request *attribution.Request, stay *attribution.Span) (segments []view.TimelineSegment) {
+func (b *timelineBuilder) officeSteps(
+	request *attribution.Request, stay *attribution.Span,
+) (segments []view.TimelineSegment) {
 	for i := range request.Breakdown.Spans {
 		step := &request.Breakdown.Spans[i]
 		from := calendar.Later(step.From, stay.From)

@@ -50,7 +50,9 @@ func (c *Case) Transitions() []Transition {
 
 		stays := entry.To == "" || entry.To == entry.Before.State
 		if entry.Kind.ChangesState() && !stays {
-			transitions = append(transitions, Transition{From: entry.Before.State, To: entry.To, SendsBack: isReturn(entry)})
+			transitions = append(transitions, Transition{
+				From: entry.Before.State, To: entry.To, SendsBack: isReturn(entry),
+			})
 		}
 	}
 	return transitions

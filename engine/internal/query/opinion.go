@@ -85,7 +85,8 @@ func askingEntry(entries []journal.Entry, request *casefile.Case) *journal.Entry
 	byName := map[string]*journal.Entry{}
 	for i := range entries {
 		entry := &entries[i]
-		isSentAgain := entry.Kind == journal.ChildEnded || (entry.Event == journal.EventRequestAsk && !entry.ByOfficer())
+		isSentAgain := entry.Kind == journal.ChildEnded ||
+			(entry.Event == journal.EventRequestAsk && !entry.ByOfficer())
 
 		for _, made := range entry.ChildRequests {
 			if !isSentAgain || byName[made.Name] == nil {

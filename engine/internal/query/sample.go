@@ -162,7 +162,9 @@ func (c reader) listedCandidates(
 // It ignores the stored summaries of cases, because the operator could edit them to influence the sample once the seed
 // is known. It must therefore read every entry within the bounds. This is an exception to the rule that calls do not
 // slow down as history grows (law 9 in package engine).
-func (c reader) checkpointedCandidates(ctx context.Context, query view.Query, bounds map[string]int64) ([]candidate, error) {
+func (c reader) checkpointedCandidates(
+	ctx context.Context, query view.Query, bounds map[string]int64,
+) ([]candidate, error) {
 	var candidates []candidate
 	for _, log := range slices.Sorted(maps.Keys(bounds)) {
 		lengths, err := c.checkpointedCases(ctx, log, bounds[log], query.Report.Sample.Checkpoints)

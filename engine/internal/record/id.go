@@ -105,7 +105,9 @@ func CaseKey(district, id string) store.Key {
 func RelativeKey(from store.Key, district, id string) (store.Key, error) {
 	parsed, err := uuid.Parse(id)
 	if err != nil {
-		return store.Key{}, &store.CorruptError{District: from.District, Case: from.Case, Why: canonical.Unreadable(err)}
+		return store.Key{}, &store.CorruptError{
+			District: from.District, Case: from.Case, Why: canonical.Unreadable(err),
+		}
 	}
 	return store.Key{District: district, Case: parsed}, nil
 }

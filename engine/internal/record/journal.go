@@ -146,8 +146,8 @@ func FoldRecords(key store.Key, records []store.Record) (*Journal, error) {
 	return folded, nil
 }
 
-// IsPrefixOf reports whether j's entries are a prefix of the given records. It returns false if j is nil or empty. Only the
-// last entry's hash is compared, because each hash covers all earlier entries.
+// IsPrefixOf reports whether j's entries are a prefix of the given records. It returns false if j is nil or empty. Only
+// the last entry's hash is compared, because each hash covers all earlier entries.
 func (j *Journal) IsPrefixOf(records []store.Record) bool {
 	if j == nil || len(j.Entries) == 0 || len(j.Entries) > len(records) {
 		return false

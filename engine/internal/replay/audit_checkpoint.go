@@ -171,7 +171,9 @@ func (a *audit) checkpointedLog() *checkpointedTree {
 	read := func(held *heldCheckpoint) (size int64, matches, isLost bool) {
 		return held.Log.N, held.logMatches, held.lostLog > 0
 	}
-	return &checkpointedTree{check: auditview.CheckCheckpointLog, name: i18n.T("the district log"), size: a.district.Log, read: read}
+	return &checkpointedTree{
+		check: auditview.CheckCheckpointLog, name: i18n.T("the district log"), size: a.district.Log, read: read,
+	}
 }
 
 // checkpointedConfigLog prepares the district's configuration log for auditTree, which compares it with the checkpoints
@@ -196,7 +198,9 @@ func (a *audit) checkpointedConfigLog() *checkpointedTree {
 		matches = size <= tree.Size() && tree.Root(size) == held.ConfigLog.Hash && epochAtSize[size] == held.Epoch
 		return size, matches, held.lostConfigLog > 0
 	}
-	return &checkpointedTree{check: auditview.CheckCheckpointConfigLog, name: i18n.T("the configuration log"), size: tree.Size(), read: read}
+	return &checkpointedTree{
+		check: auditview.CheckCheckpointConfigLog, name: i18n.T("the configuration log"), size: tree.Size(), read: read,
+	}
 }
 
 // auditKeys checks that all the district's saved checkpoints (signed hashes of its logs) were signed with the same key.
@@ -283,7 +287,9 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 //   - disagrees is the checkpoint that contradicts the log.
 //   - after is the last checkpoint that is known to precede the tampering.
 //   - before is the first checkpoint that is known to follow it, or nil if there is none.
-func (a *audit) checkpointDiscrepancy(d *auditview.Discrepancy, disagrees, after, before *heldCheckpoint) *auditview.Discrepancy {
+func (a *audit) checkpointDiscrepancy(
+	d *auditview.Discrepancy, disagrees, after, before *heldCheckpoint,
+) *auditview.Discrepancy {
 	d.Checkpoint = &disagrees.Received
 	d.After = &after.Received
 	when := i18n.T("after %s", a.minute(after.Received))

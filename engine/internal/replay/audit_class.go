@@ -69,7 +69,9 @@ func (ca *caseAudit) auditRequestClasses(entry *journal.Entry) error {
 
 // classesDiffer returns the discrepancy for an entry whose Classes field differs from want.
 func (ca *caseAudit) classesDiffer(entry *journal.Entry, want []string) error {
-	return ca.discrepancy(entry.Seq, canonical.Differs("classes", strings.Join(entry.Classes, " "), strings.Join(want, " ")))
+	return ca.discrepancy(
+		entry.Seq, canonical.Differs("classes", strings.Join(entry.Classes, " "), strings.Join(want, " ")),
+	)
 }
 
 // mayHaveHadClasses reports whether a journal entry can be right about another district's classes. A class is a

@@ -102,7 +102,9 @@ func checkFormat(file []byte) error {
 // logs). It takes the auditor's checkpoints, oldest first. The proof's checkpoint must be among them, and must not
 // contradict an earlier one. On success, checkWitness sets Received and AfterRestore in v.doc.
 func (v *verifier) checkWitness(kept []checkpoint.Kept) error {
-	i := slices.IndexFunc(kept, func(k checkpoint.Kept) bool { return k.Body == v.checkpoint.Body && k.Key == v.checkpoint.Key })
+	i := slices.IndexFunc(kept, func(k checkpoint.Kept) bool {
+		return k.Body == v.checkpoint.Body && k.Key == v.checkpoint.Key
+	})
 	if i < 0 {
 		return i18n.NewError("the proof's checkpoint is not among those that the witness has saved")
 	}
@@ -176,7 +178,10 @@ func (v *verifier) checkEntries() error {
 	for i, leaf := range v.proof.Entries {
 		seq := int64(i) + 1
 		hash := canonical.Hash(leaf.Bytes)
-		if !checkpoint.Hashes(leaf.Proof).Includes(v.checkpoint.Log, leaf.Position, merkle.EntryLeaf(hash, v.proof.Number)) {
+		isCheckpointed := checkpoint.Hashes(leaf.Proof).Includes(
+			v.checkpoint.Log, leaf.Position, merkle.EntryLeaf(hash, v.proof.Number),
+		)
+		if !isCheckpointed {
 			return entryFailure(seq, i18n.T("the checkpoint does not cover this entry under this case number"))
 		}
 		err := chain.Add(canonical.Link{Seq: seq, Bytes: leaf.Bytes, Hash: hash})
@@ -297,7 +302,9 @@ func (v *verifier) checkRecords() error {
 		if err != nil {
 			return notCovered(leaf.Position)
 		}
-		isCheckpointed := checkpoint.Hashes(leaf.Proof).Includes(v.checkpoint.ConfigLog, leaf.Position, merkle.RecordLeaf(rec.Hash))
+		isCheckpointed := checkpoint.Hashes(leaf.Proof).Includes(
+			v.checkpoint.ConfigLog, leaf.Position, merkle.RecordLeaf(rec.Hash),
+		)
 		if rec.Kind != wantKind || !isCheckpointed {
 			return notCovered(leaf.Position)
 		}

@@ -36,7 +36,9 @@ func (c *City) Snapshot() map[string]ComparableState {
 		shown.Seq = 0
 		shown.ETag = ""
 		shown.At = time.Time{}
-		all[shown.ID] = ComparableState{shown.Case, shown.Values, shown.Timers, shown.Children, OptionEvents(shown.Next)}
+		all[shown.ID] = ComparableState{
+			shown.Case, shown.Values, shown.Timers, shown.Children, OptionEvents(shown.Next),
+		}
 	}
 	return all
 }

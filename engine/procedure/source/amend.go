@@ -153,8 +153,8 @@ func amendedSteps(steps *node, draftNames, names []string) map[string]AmendedSte
 	return amended
 }
 
-// isMergeable reports whether root is a well-formed procedure file in the short form, which lists steps instead of states.
-// Only such files can be merged step by step. It returns false for nil.
+// isMergeable reports whether root is a well-formed procedure file in the short form, which lists steps instead of
+// states. Only such files can be merged step by step. It returns false for nil.
 func isMergeable(root *node) bool { return root != nil && fitsTable(root) && root.hasKey("steps") }
 
 // editionKeys are the top-level keys that identify a version of a procedure and its sources, as opposed to its content.
@@ -162,8 +162,8 @@ func isMergeable(root *node) bool { return root != nil && fitsTable(root) && roo
 // changed.
 var editionKeys = []string{"procedure", "version", "legal", annexKey}
 
-// comparableContent serialises a procedure file for comparison with another version. The result is a single line. It omits
-// the [editionKeys], such as the version number, so that it changes only if the procedure's content changes.
+// comparableContent serialises a procedure file for comparison with another version. The result is a single line. It
+// omits the [editionKeys], such as the version number, so that it changes only if the procedure's content changes.
 func comparableContent(root *node) string {
 	isOfEdition := func(p pair) bool { return slices.Contains(editionKeys, p.key.text) }
 	rest := &node{kind: mapNode, pairs: slices.DeleteFunc(slices.Clone(root.pairs), isOfEdition)}
@@ -249,8 +249,8 @@ func assumeStep(step, row *node) *node {
 	return base
 }
 
-// keysSharedWith returns a copy of a YAML map from the published file, with only those keys that the draft's map also has.
-// Nested maps are filtered recursively.
+// keysSharedWith returns a copy of a YAML map from the published file, with only those keys that the draft's map also
+// has. Nested maps are filtered recursively.
 func keysSharedWith(published, draft *node) *node {
 	stated := &node{kind: mapNode}
 	for _, entry := range published.pairs {

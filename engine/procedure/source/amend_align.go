@@ -54,8 +54,8 @@ func nameAsPublished(base, draft, file *node) {
 	translateNotBy(slices.Concat(former, rows), file)
 }
 
-// translateNotBy translates the "not_by" lists of imported steps (rows) to the event names of the published procedure file.
-// The rows are modified in place.
+// translateNotBy translates the "not_by" lists of imported steps (rows) to the event names of the published procedure
+// file. The rows are modified in place.
 //
 // A not_by list separates duties: whoever performed one of the listed actions is barred from the step. An import lists
 // those actions by step name. The published file lists them by event name, which may be different.

@@ -172,7 +172,9 @@ func limitCells(root *node, section string, lang i18n.Lang) (cells []LimitCell) 
 func timerExtensions(root *node, timer string) []CellExtension {
 	found := extensionsIn(root.get("everywhere"), "everywhere", timer)
 	for _, state := range root.get("states").entries() {
-		found = append(found, extensionsIn(state.value.get("transitions"), "states."+state.key.text+".transitions", timer)...)
+		found = append(
+			found, extensionsIn(state.value.get("transitions"), "states."+state.key.text+".transitions", timer)...,
+		)
 	}
 	return found
 }
@@ -183,7 +185,9 @@ func timerExtensions(root *node, timer string) []CellExtension {
 func extensionsIn(transitions *node, path, timer string) (found []CellExtension) {
 	for _, transition := range transitions.entries() {
 		if amount, ok := parseLimit(transition.value.get("extends").get(timer).String()); ok {
-			found = append(found, CellExtension{Path: path + "." + transition.key.text + ".extends." + timer, Amount: amount})
+			found = append(found, CellExtension{
+				Path: path + "." + transition.key.text + ".extends." + timer, Amount: amount,
+			})
 		}
 	}
 	return found

@@ -29,7 +29,9 @@ type ProcedureLookup func(name string, version int) (*procedure.Machine, *proced
 // The inForce function returns the current configuration of a district. It may be nil if no district is loaded. The
 // others parameter lists further procedure versions whose roles the file may use, such as older versions that still
 // have open cases.
-func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, others ...*procedure.Machine) Diagnostics {
+func (d DistrictFile) Check(
+	procedures ProcedureLookup, inForce DistrictLookup, others ...*procedure.Machine,
+) Diagnostics {
 	// Later checks need the district's name, so stop if an error has left it empty. Do not stop if there is no error
 	// yet, because Check would then report nothing and the file would pass unchecked.
 	if d.reader.diagnostics.ErrorCount() > 0 && d.District == "" {
@@ -469,7 +471,9 @@ func (c *districtCheck) checkDependencies(procedures ProcedureLookup) {
 func acts(m *procedure.Machine, role string) bool {
 	mayMake := func(trans *procedure.Transition) bool { return slices.Contains(trans.By, role) }
 	return holds(m, role) || mayMake(m.Open) ||
-		slices.ContainsFunc(m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Transitions, mayMake) })
+		slices.ContainsFunc(m.States, func(s *procedure.State) bool {
+			return slices.ContainsFunc(s.Transitions, mayMake)
+		})
 }
 
 // holds reports whether a case of the procedure can be assigned to the role. That is true if the role owns a state, or

@@ -182,7 +182,9 @@ func (c *districtCheck) officersForEvent(p *organisation.Procedure, m *procedure
 // officersForTransition returns the IDs of the officers who may perform a transition, according to their roles in the
 // district file. The IDs are sorted and distinct. The parameter s is the transition's source state, or nil for the
 // transition that opens a case.
-func (c *districtCheck) officersForTransition(p *organisation.Procedure, s *procedure.State, transition *procedure.Transition) []string {
+func (c *districtCheck) officersForTransition(
+	p *organisation.Procedure, s *procedure.State, transition *procedure.Transition,
+) []string {
 	var officers []string
 	for _, role := range transition.By {
 		if role == procedure.ByAssignee && s != nil {

@@ -32,7 +32,9 @@ import (
 //	    reading: on-time              # the statistic to compute, instead of a detector
 //	    with: {among: settled}
 //	    says: Trong số đã giải quyết | Of those resolved
-func IndicatorSet(file string, b []byte, check func(indicator.Data) []indicator.Diagnostic) (d indicator.Data, err error) {
+func IndicatorSet(
+	file string, b []byte, check func(indicator.Data) []indicator.Diagnostic,
+) (d indicator.Data, err error) {
 	r, _ := decodeFile(file, b, indicatorSetKeys(&d))
 	if err := r.diagnostics.sorted().Err(); err != nil {
 		return d, err

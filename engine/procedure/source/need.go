@@ -57,7 +57,9 @@ func RoleNeeds(m *procedure.Machine) (needs []RoleNeed) {
 // drafting role and the approving role form a pair.
 //
 // A pair is returned only if it is unambiguous: each of the two actions must be limited to a single role.
-func separationNeeds(m *procedure.Machine, state *procedure.State, transition *procedure.Transition) (needs []RoleNeed) {
+func separationNeeds(
+	m *procedure.Machine, state *procedure.State, transition *procedure.Transition,
+) (needs []RoleNeed) {
 	for _, event := range transition.NotBy {
 		role, earlier := soleRole(m, transition.Event, state), soleRole(m, event, m.States...)
 		if role != nil && earlier != nil {

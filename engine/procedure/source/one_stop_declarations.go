@@ -122,9 +122,9 @@ func (s *shortForm) stepNeeds(name string) bool {
 	return slices.ContainsFunc(s.steps, func(row step) bool { return hasNeed(row.transition.Needs, name) })
 }
 
-// declareTemplateInputs declares the standard documents and fields that generated transitions ask for, such as the draft of the
-// result and the result's number. It skips those that the procedure file already declares, and those that no transition
-// uses.
+// declareTemplateInputs declares the standard documents and fields that generated transitions ask for, such as the
+// draft of the result and the result's number. It skips those that the procedure file already declares, and those that
+// no transition uses.
 func (x *expansion) declareTemplateInputs() {
 	for _, document := range endingDocuments {
 		if x.isNeeded(document.Name) && !x.isDeclared(document.Name) {

@@ -38,8 +38,8 @@ func sendBackTo(state string) procedure.TransitionDef {
 	}
 }
 
-// returnTarget returns the name of the earlier step to which step i may send a case back for rework. It returns "" if step
-// i may not send cases back.
+// returnTarget returns the name of the earlier step to which step i may send a case back for rework. It returns "" if
+// step i may not send cases back.
 //
 // The procedure file can name the earlier step with the key "back_to". By default, a step sends cases back to the
 // nearest step whose work it reviews. For example, a head's approval sends them back to the officer who prepared them.

@@ -253,9 +253,9 @@ func dropUnusedRoles(root *node, former []string, steps *node) {
 
 func (s TableStep) isEmpty() bool { return tidy(s.Office+s.Who+s.Within+s.Duty) == "" }
 
-// roleNamesUsedBy returns the names of all the roles that a YAML map of steps may refer to. Each step contributes its owner
-// (such as "head@finance"), the owner's department ("finance"), and the other office that does the step. The result may
-// contain duplicates and empty strings.
+// roleNamesUsedBy returns the names of all the roles that a YAML map of steps may refer to. Each step contributes its
+// owner (such as "head@finance"), the owner's department ("finance"), and the other office that does the step. The
+// result may contain duplicates and empty strings.
 func roleNamesUsedBy(steps *node) (roles []string) {
 	for _, p := range steps.pairs {
 		role := p.value.get("owner").String()

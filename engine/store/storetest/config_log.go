@@ -51,7 +51,8 @@ var configLogChecks = []Check{
 		early(start)
 		early(hour(3).Add(-time.Microsecond))
 		ok(t, s.Append(ctx, "d1", 1, []store.ConfigLogRecord{record(2, hour(3))}))
-		ok(t, s.Append(ctx, "d2", 1, []store.ConfigLogRecord{record(2, start)})) // entries of other districts do not matter
+		// entries of other districts do not matter
+		ok(t, s.Append(ctx, "d2", 1, []store.ConfigLogRecord{record(2, start)}))
 	}},
 	{Name: "a change conflicts in any epoch but its own", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
@@ -79,7 +80,9 @@ var configLogChecks = []Check{
 	}},
 	{Name: "records that run backwards are refused whole", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
-		wantError(t, s.Append(ctx, "d1", 1, []store.ConfigLogRecord{record(2, hour(5)), record(3, hour(4))}), store.ErrPast)
+		wantError(
+			t, s.Append(ctx, "d1", 1, []store.ConfigLogRecord{record(2, hour(5)), record(3, hour(4))}), store.ErrPast,
+		)
 		wantError(t, s.Append(ctx, "d1", 1, []store.ConfigLogRecord{record(2, start.Add(-1*time.Hour))}), store.ErrPast)
 		same(t, "register", len(collect(t, s.ConfigLog(ctx, "d1", 0))), 1)
 		win(t, s, change("d1", id(1), 0, 1, cmd(1)))

@@ -363,7 +363,9 @@ func (s proxy) SetCursor(ctx context.Context, district, reader string, from, to 
 }
 
 func (s proxy) Lease(ctx context.Context, district string, owner uuid.UUID, lifetime time.Duration) (int64, error) {
-	return get(ctx, s.of(district), "Lease", func() (int64, error) { return s.inner.Lease(ctx, district, owner, lifetime) })
+	return get(ctx, s.of(district), "Lease", func() (int64, error) {
+		return s.inner.Lease(ctx, district, owner, lifetime)
+	})
 }
 
 func (s proxy) Now(ctx context.Context) (now time.Time, virtual bool, err error) {

@@ -505,8 +505,8 @@ func (s *setup) completeStaff() {
 	}
 }
 
-// clearEmptyInputErrors clears the validation errors of required inputs that are still empty. It is called when the set-up form
-// is shown without Finish having been pressed, because the user is still filling it in.
+// clearEmptyInputErrors clears the validation errors of required inputs that are still empty. It is called when the
+// set-up form is shown without Finish having been pressed, because the user is still filling it in.
 func (s *setup) clearEmptyInputErrors() {
 	for _, in := range s.All {
 		if in.IsRequired && s.Posted.Get(in.Name) == "" {
@@ -588,8 +588,8 @@ func setupFile(f *organisation.File) source.File {
 	return source.File{Name: "setup", Text: source.FormatDistrict(f)}
 }
 
-// redirectToPassword ends the set-up by redirecting the new administrator to choose a password. The invitation is a token
-// that permits this. Afterwards the administrator of a province goes on to import its districts, and any other
+// redirectToPassword ends the set-up by redirecting the new administrator to choose a password. The invitation is a
+// token that permits this. Afterwards the administrator of a province goes on to import its districts, and any other
 // administrator goes on to invite the staff.
 func (s *setup) redirectToPassword(invitation string) error {
 	next := "/admin/invitation"

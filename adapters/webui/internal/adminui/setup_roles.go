@@ -292,7 +292,8 @@ func (c *change) fillRanks(body string, roles []neededRole) {
 		// The role is still unfilled, so ask the user. Either it has another rank, such as "signer", or the unit has no
 		// head or no other officers.
 		label := c.Tr("Who is «%s»?", role.Title.In(c.Lang))
-		in := c.Choose("role."+role.Name, label, "", "", c.posts()).WithHint(c.summariseTitles(role.procedures)).Required()
+		in := c.Choose("role."+role.Name, label, "", "", c.posts()).
+			WithHint(c.summariseTitles(role.procedures)).Required()
 		if in.Value() != "" {
 			c.addRank(unit.ID, officerOf(in.Value()), rank)
 		}

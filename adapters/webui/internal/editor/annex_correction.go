@@ -403,8 +403,8 @@ func (c *correction) confirm(joined string) {
 	}
 }
 
-// acceptsStepWithoutActor reports whether the user has accepted an imported step without saying who performs it. The open
-// parameter lists the importer's unanswered questions from before the form was posted.
+// acceptsStepWithoutActor reports whether the user has accepted an imported step without saying who performs it. The
+// open parameter lists the importer's unanswered questions from before the form was posted.
 //
 // The importer asks who performs a step if the document names nobody. The page suggests no role for such a step, so
 // accepting it unchanged would accept a role that the user has not seen. The caller rejects such a form.

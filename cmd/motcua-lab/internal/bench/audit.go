@@ -108,7 +108,9 @@ func growWard(ctx context.Context, p database, entries int) error {
 //
 // The caller passes the previous checkpoint, or the zero value if there is none. takeCheckpoint verifies that the new
 // checkpoint extends the previous one.
-func takeCheckpoint(ctx context.Context, db database, last checkpoint.Signed) (checkpoint.Signed, time.Duration, error) {
+func takeCheckpoint(
+	ctx context.Context, db database, last checkpoint.Signed,
+) (checkpoint.Signed, time.Duration, error) {
 	eng, st, err := openEngine(ctx, db, nil)
 	if err != nil {
 		return last, 0, err
@@ -146,7 +148,9 @@ func (s oneCheckpoint) Checkpoints(string) ([]checkpoint.Kept, error) {
 // verifies all journal entries. If checkpoints is not nil, the audit also compares the logs with those signed hashes.
 //
 // Before each audit, measureOneAudit times merely reading and hashing the same entries, as a baseline.
-func measureOneAudit(ctx context.Context, db database, rounds int, checkpoints checkpoint.Archive) (row AuditRow, err error) {
+func measureOneAudit(
+	ctx context.Context, db database, rounds int, checkpoints checkpoint.Archive,
+) (row AuditRow, err error) {
 	st, err := db.open(ctx)
 	if err != nil {
 		return row, err

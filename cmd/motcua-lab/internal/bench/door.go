@@ -81,7 +81,9 @@ func (s *ServerResult) compareTransitions(
 // results for direct calls to the library, for a minimal HTTP handler, and for `motcua serve`.
 func (s *ServerResult) addTransitions(callers int, library, bare, server Row) {
 	latency := func(over string, row Row) Latency {
-		return Latency{Question: "transition", Over: over, Callers: callers, PerSecond: row.PerSecond, P50: row.P50, P99: row.P99}
+		return Latency{
+			Question: "transition", Over: over, Callers: callers, PerSecond: row.PerSecond, P50: row.P50, P99: row.P99,
+		}
 	}
 	s.Latencies = append(s.Latencies, latency("engine", library), latency("bare", bare), latency("http", server))
 

@@ -14,7 +14,8 @@ import (
 func (r *Report) Text(lang i18n.Lang) string {
 	out := render.NewPrinter(lang)
 	m := &r.Machine
-	fmt.Fprintf(out, "%s, %d %s, %s, %s; %s\n", m.CPU, m.Cores, out.Tr("cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
+	fmt.Fprintf(out, "%s, %d %s, %s, %s; %s\n",
+		m.CPU, m.Cores, out.Tr("cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
 
 	printRows(out, r.Rows)
 	for i := range r.Timers {

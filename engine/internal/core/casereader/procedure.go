@@ -61,9 +61,9 @@ func (r *Reader) addChildLabels(ctx context.Context, c *presenter.Case) error {
 	return nil
 }
 
-// publishedLabels returns the display titles that the named procedure declares, or nil if it is not published. It is used
-// to show a child case within its parent. The parent does not record which version the child uses, so the titles of all
-// published versions are merged. The newest version takes precedence.
+// publishedLabels returns the display titles that the named procedure declares, or nil if it is not published. It is
+// used to show a child case within its parent. The parent does not record which version the child uses, so the titles
+// of all published versions are merged. The newest version takes precedence.
 func (r *Reader) publishedLabels(ctx context.Context, name string) (*presenter.Labels, error) {
 	labels := r.latestLabels[name]
 	if labels != nil {

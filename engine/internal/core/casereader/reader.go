@@ -23,7 +23,8 @@ import (
 type Reader struct {
 	*snapshot.Snapshot
 	rights *authz.Checker
-	// latestLabels caches the results of publishedLabels by procedure name, because listing the versions reads the store.
+	// latestLabels caches the results of publishedLabels by procedure name, because listing the versions reads the
+	// store.
 	latestLabels map[string]*presenter.Labels
 }
 
@@ -238,7 +239,9 @@ func (r *Reader) AddOthers(ctx context.Context, c *presenter.Case) error {
 // addAskedDistricts adds to c.Others each other district that was sent one of the given requests. A request is a child
 // case that asks another office for something, such as an opinion. A request can send requests of its own, which are
 // included too.
-func (r *Reader) addAskedDistricts(ctx context.Context, c *presenter.Case, requests []*attribution.Request) (err error) {
+func (r *Reader) addAskedDistricts(
+	ctx context.Context, c *presenter.Case, requests []*attribution.Request,
+) (err error) {
 	for _, request := range requests {
 		if !r.Answers(ctx, request.District) || request.Breakdown == nil {
 			continue

@@ -109,8 +109,8 @@ func (b *builder) workIndexes() *cache.Recent[string, *workIndex] {
 	return indexes
 }
 
-// addLogToWorklist adds one district's cases and counts to the officer's worklist, b.worklist. It takes the open cases from
-// a cache, so that few journals need to be read.
+// addLogToWorklist adds one district's cases and counts to the officer's worklist, b.worklist. It takes the open cases
+// from a cache, so that few journals need to be read.
 //
 // The upFront set holds the ids of the cases that are already in b.loaded. addLogToWorklist includes those cases in the
 // counts, but leaves it to [Lister.Worklist] to list them. Any further cases that it has to load are added to the set.
@@ -231,8 +231,8 @@ func (index *workIndex) noteLeave(org *organisation.View, now time.Time) {
 }
 
 // decodeWorklistRows prepares the cached open cases of the officer's units for a worklist. Each case's stored summary
-// contains an outline: the few details that a worklist shows, encoded as JSON. decodeWorklistRows decodes the outline into
-// the case's worklist field.
+// contains an outline: the few details that a worklist shows, encoded as JSON. decodeWorklistRows decodes the outline
+// into the case's worklist field.
 //
 // The upFront set holds the cases that are already loaded, which are skipped. If a summary has no usable outline, as
 // after an upgrade, the case is loaded instead and added to that set.
@@ -320,8 +320,8 @@ func (b *builder) readFindings(ctx context.Context, log string, caller [2]string
 	return nil
 }
 
-// addIndexedToWorklist adds to b.worklist those cached open cases that wait for the officer, without reading their journals.
-// It also counts how many cases are assigned to each person in the officer's units.
+// addIndexedToWorklist adds to b.worklist those cached open cases that wait for the officer, without reading their
+// journals. It also counts how many cases are assigned to each person in the officer's units.
 func (b *builder) addIndexedToWorklist(
 	ctx context.Context, district *presenter.District, work *workload, open []*indexedCase,
 ) error {

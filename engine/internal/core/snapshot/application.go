@@ -94,7 +94,9 @@ func HasOrigin(_, follower *casefile.Case) bool { return follower.Origin.Case !=
 //
 // The list ends with a transferred case if the next case has not arrived or cannot be read. After an error, Onward also
 // returns the cases found so far.
-func (s *Snapshot) Onward(ctx context.Context, from txn.StoredCase, isReplacement Replacement) ([]txn.StoredCase, error) {
+func (s *Snapshot) Onward(
+	ctx context.Context, from txn.StoredCase, isReplacement Replacement,
+) ([]txn.StoredCase, error) {
 	cases := []txn.StoredCase{from}
 	for {
 		next, found, err := s.nextCase(ctx, cases[len(cases)-1], isReplacement)
@@ -113,7 +115,9 @@ func (s *Snapshot) Onward(ctx context.Context, from txn.StoredCase, isReplacemen
 // accepts.
 //
 // nextCase reports false if there is no such case, or if the case in the receiving district cannot be read.
-func (s *Snapshot) nextCase(ctx context.Context, from txn.StoredCase, isReplacement Replacement) (txn.StoredCase, bool, error) {
+func (s *Snapshot) nextCase(
+	ctx context.Context, from txn.StoredCase, isReplacement Replacement,
+) (txn.StoredCase, bool, error) {
 	switch {
 	case from.IsTransferred():
 		return s.linkedCase(ctx, from.TransferredTo)

@@ -280,7 +280,9 @@ func (s *Source) CachedResponse(
 	}
 	s.lastProcedures.Put(district.Lang, doc.Procedures)
 
-	s.districtCache.Put(key, &cachedDistrict{doc: doc, configLog: district.ConfigLog, names: district.Names, runs: runs})
+	s.districtCache.Put(key, &cachedDistrict{
+		doc: doc, configLog: district.ConfigLog, names: district.Names, runs: runs,
+	})
 	return doc, nil
 }
 

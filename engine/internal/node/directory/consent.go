@@ -72,7 +72,9 @@ func (read ConfigLogReader) AskersOf(
 //
 // The own argument is the original district's configuration. It is returned unchanged if there is no successor, or if
 // the successor is in another database.
-func (read ConfigLogReader) lineageAt(ctx context.Context, own *configlog.State, at time.Time) (*configlog.State, error) {
+func (read ConfigLogReader) lineageAt(
+	ctx context.Context, own *configlog.State, at time.Time,
+) (*configlog.State, error) {
 	successor := own.Timeline.At(at).ContinuedBy()
 	if successor == "" {
 		return own, nil

@@ -69,9 +69,9 @@ func newTree(ctx context.Context, s store.Store, district string, size int64) (*
 	return t, nil
 }
 
-// hasStoredItem reports whether valid Merkle hashes are stored for a block of log entries. Stored hashes can be stale after a
-// restore from backup, because the block may have been refilled with different entries. To detect that, each stored
-// item begins with the hash of its block's last entry.
+// hasStoredItem reports whether valid Merkle hashes are stored for a block of log entries. Stored hashes can be stale
+// after a restore from backup, because the block may have been refilled with different entries. To detect that, each
+// stored item begins with the hash of its block's last entry.
 func (t *tree) hasStoredItem(block int64) (bool, error) {
 	item, err := t.readItem(block)
 	if err != nil {

@@ -202,7 +202,8 @@ func (s step) findLeave(
 		present := slices.DeleteFunc(officers, func(officer string) bool {
 			return officer == leave.Officer || !org.AwayUntil(officer, during.at).IsZero()
 		})
-		if lost := firstLost(during.transitionsOf([]string{leave.Officer}), during.transitionsOf(present)); lost != nil {
+		lost := firstLost(during.transitionsOf([]string{leave.Officer}), during.transitionsOf(present))
+		if lost != nil {
 			return leave, lost
 		}
 

@@ -99,7 +99,9 @@ func (s *Rehearsal) Append(ctx context.Context, district string, expect int64, r
 // ConfigLog implements [store.ConfigLogs]. It yields a district's stored configuration records, followed by the records
 // added in the dry run. Once the dry run has added a record, later records in the underlying store are hidden, because
 // their positions would clash.
-func (s *Rehearsal) ConfigLog(ctx context.Context, district string, after int64) iter.Seq2[store.ConfigLogRecord, error] {
+func (s *Rehearsal) ConfigLog(
+	ctx context.Context, district string, after int64,
+) iter.Seq2[store.ConfigLogRecord, error] {
 	added := s.Added(district)
 	if added == nil {
 		return s.Overlay.ConfigLog(ctx, district, after)

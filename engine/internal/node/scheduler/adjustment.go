@@ -144,8 +144,8 @@ func isExpiryRetracted(e *journal.Entry, change *sla.Change, following []journal
 	return isRetracted
 }
 
-// recalculatesRun reports whether a journal entry recalculates the due date of the finished timer run that d refers to. A
-// timer can run several times in one case, so both the timer's name and its run number must match.
+// recalculatesRun reports whether a journal entry recalculates the due date of the finished timer run that d refers to.
+// A timer can run several times in one case, so both the timer's name and its run number must match.
 func recalculatesRun(e *journal.Entry, d *journal.DeadlineEvent) bool {
 	return slices.ContainsFunc(e.TimerChanges, func(t sla.Change) bool {
 		return t.Kind == sla.Recalculate && t.Timer == d.Timer && t.Run == d.Run

@@ -19,7 +19,9 @@ import (
 //
 // It reads the stored case summaries where they are current. For cases with newer entries or due timers, it reads the
 // journals.
-func (s *Summariser) Officers(ctx context.Context, state *configlog.State, now time.Time) (map[uuid.UUID]string, error) {
+func (s *Summariser) Officers(
+	ctx context.Context, state *configlog.State, now time.Time,
+) (map[uuid.UUID]string, error) {
 	// Find these cases before reading the summaries. Otherwise a case could be summarised between the two reads, and
 	// would keep its former officer.
 	behind, err := s.unsummarisedOrDue(ctx, state.District, now)

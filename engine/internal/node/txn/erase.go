@@ -189,7 +189,9 @@ func (cs *Cases) valuesToErase(
 	for _, value := range private {
 		if value.Seq <= max(lastSeq, lastCopy) && slices.Contains(erased, value.Name) {
 			commitment := record.Commitment(value.Salt, value.Value)
-			values = append(values, journal.Document{Name: value.Name, Commitment: commitment, Files: files[commitment]})
+			values = append(values, journal.Document{
+				Name: value.Name, Commitment: commitment, Files: files[commitment],
+			})
 		}
 	}
 	return values, nil

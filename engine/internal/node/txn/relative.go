@@ -140,7 +140,9 @@ func (cs *Cases) journalOf(
 	}
 
 	number := stored.Number.String()
-	return history.Journal{Entries: folded.Entries, ConfigLog: state, Machine: machine, Former: former, Number: number}, nil
+	return history.Journal{
+		Entries: folded.Entries, ConfigLog: state, Machine: machine, Former: former, Number: number,
+	}, nil
 }
 
 // History returns the history of the loaded case, linked to its related cases, using the same configuration and time as
