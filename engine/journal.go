@@ -61,7 +61,7 @@ func publicFeedError(err error) error {
 		return err
 	}
 	return errs.New(errs.ErrGone, "this position in the log no longer exists, because the database was rolled back").
-		WithHint("discard what you have read after %s, and resume from there", lost.Shared.String()).
+		WithHint("discard the entries that you read after position %s, and resume reading from that position", lost.Shared.String()).
 		WithCause((*LostError)(lost))
 }
 

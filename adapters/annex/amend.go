@@ -42,7 +42,7 @@ func (t *table) amend(result *Procedure, opts *Options) {
 
 	// The merge assumes that this annex is the latest, so an older annex undoes later amendments. Warn the user.
 	if amended.IsChanged && old.isLaterThan(opts) {
-		undone := i18n.T("the changes made by the later decision %s, because this annex is older", old.Decision)
+		undone := i18n.T("the changes that the later decision %s made to the procedure (the imported annex predates that decision)", old.Decision)
 		result.Lost = append(result.Lost, undone.In(opts.Lang))
 	}
 	for _, lost := range amended.Lost {

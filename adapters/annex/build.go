@@ -73,7 +73,7 @@ func (b *builder) addTables(ctx context.Context, s *structure) {
 	// Without a header row the columns have no meanings, so even rows that are marked as steps cannot be read.
 	firstHeading := slices.IndexFunc(s.entries, func(e *entry) bool { return e.Kind == KindHeading })
 	if firstHeading < 0 {
-		b.leaveOut(1, i18n.T("no table of steps was found, and only tables are read; if the steps are in prose, copy them into a table; if there is a table, give its first row the kind «heading» in the worksheet"))
+		b.leaveOut(1, i18n.T("no table of steps was found; copy the steps into a table or, if they are in one already, open the import worksheet and mark the table's first row as «heading»"))
 		return
 	}
 	b.leaveOutStrayRows(s, firstHeading)
@@ -95,7 +95,7 @@ func (b *builder) addTables(ctx context.Context, s *structure) {
 func (b *builder) leaveOutStrayRows(s *structure, firstHeading int) {
 	isHeadlessStep := func(e *entry) bool { return e.Kind == KindNote && e.hasLabel && len(e.filled()) > 2 }
 	if i := slices.IndexFunc(s.entries[:firstHeading], isHeadlessStep); i >= 0 {
-		b.leaveOut(s.entries[i].Line, i18n.T("these steps have no heading row above them; in the worksheet, give the heading row the kind «heading» and clear the kind of each step"))
+		b.leaveOut(s.entries[i].Line, i18n.T("these steps have no heading row above them; in the worksheet's column «kind», write «heading» for the row of headings, and empty the cells of the steps"))
 	}
 	for _, title := range s.emptyTitles {
 		b.leaveOut(title.Line, i18n.T("«%s»: no steps or variants were found under this title", title.excerpt()))

@@ -335,7 +335,7 @@ func (p *outline) checkFits() error {
 		return errTooLong
 	}
 	if p.balances[0].binding().isZero() {
-		return i18n.NewError("neither a step nor a total has a time limit; add a row with the total")
+		return i18n.NewError("the table gives no time limit, either for a step or for the whole procedure; add a row with the total time limit")
 	}
 
 	for _, s := range p.states {
@@ -346,7 +346,7 @@ func (p *outline) checkFits() error {
 			// A step and its alternatives form one state, which can have only one role. An alternative that names
 			// nobody shares the role of its step.
 			if !alternative.namesNobody() && p.roles[alternative] != s.role {
-				return i18n.NewError("the alternatives «%s» and «%s» are done by different people, which needs a branch that a table cannot express; write this procedure in the long form (YAML with states and transitions)", s.row().excerpt(), alternative.excerpt())
+				return i18n.NewError("the rows «%s» and «%s» are alternatives for one step but name different roles, and a table allows only one role per step; write this procedure as a YAML file with states and transitions", s.row().excerpt(), alternative.excerpt())
 			}
 		}
 	}

@@ -308,7 +308,7 @@ func (c *checker) checkWait(wait *entry, below []*entry) {
 
 	switch {
 	case wait.Owner == forDate && !wait.isPosting():
-		c.ask(QuestionWait, wait, forDate+wait.duty, i18n.T("«%s» was read as a waiting period, but is not the posting of a public notice. Must the case wait for the whole period, in addition to the total time limit?", wait.excerpt()))
+		c.ask(QuestionWait, wait, forDate+wait.duty, i18n.T("The row «%s» was read as a waiting period, which is usual only while a public notice is on display. Must the case really wait for this whole period, on top of the total time limit?", wait.excerpt()))
 	case wait.Owner == forApplicant && !endsAtDesk:
 		c.ask(QuestionWait, wait, forApplicant+wait.duty, i18n.T("«%s» was read as a wait for the applicant, but the next step is not at the one-stop desk. Does the case really wait for the applicant at this point?", wait.excerpt()))
 	}
@@ -378,7 +378,7 @@ func (c *checker) checkDecision() {
 		text := i18n.T("Is the final result signed in the step «%s»? No result can be issued before that step.", marked.excerpt())
 		c.ask(QuestionDecides, marked, words, text)
 	case early != nil:
-		text := i18n.T("The step «%s» comes before the deciding step «%s». Is this order right? If the earlier step hands over the result, move its row below the deciding step.", early.excerpt(), marked.excerpt())
+		text := i18n.T("The step «%s» seems to hand over the result, but comes before the step «%s», which decides the case. Is this order right? If not, move the first step's row below the second's.", early.excerpt(), marked.excerpt())
 		c.ask(QuestionDecides, marked, words+" after "+i18n.Fold(early.duty), text)
 	}
 }

@@ -356,7 +356,7 @@ func (out *reportPrinter) procedure(p *Procedure) {
 
 	switch {
 	case p.IsWithheld:
-		out.tr("line %d: %s is held back until its questions are answered", p.Line, p.Name)
+		out.tr("line %d: the procedure %s is held back until you answer the questions about it", p.Line, p.Name)
 		return // omit the details, because the user's answers may still change them
 	case p.IsUnchanged:
 		out.tr("line %d: %s is unchanged", p.Line, p.Name)

@@ -164,7 +164,7 @@ func ParseWorksheet(records [][]string) (*Worksheet, error) {
 			stepRow = 0
 			decidingRow = 0
 		case decides && decidingRow != 0 && decidingRow != stepRow:
-			parser.refuse("decides", i18n.T("row %d is already the deciding step, and a procedure can have only one; check whether a procedure title is missing between the two rows, or sort the rows by the column «line»", decidingRow))
+			parser.refuse("decides", i18n.T("both this row and row %d are marked as the step that decides the case, but a procedure has only one such step; add the procedure title if one is missing between them, or restore the order by sorting on the column «line»", decidingRow))
 		case decides:
 			decidingRow = stepRow
 		}
@@ -226,7 +226,7 @@ func (p *rowParser) row() Row {
 		p.refuse("kind", i18n.T("«%s» is not a kind of row; choose another, or leave the cell empty", p.excerpt("kind")))
 	}
 	if parsed.At != "" && !isName(parsed.At) {
-		p.refuse("at", i18n.T("«%s» is not the name of an office; write commune, or a name such as van_phong_dang_ky", p.excerpt("at")))
+		p.refuse("at", i18n.T("«%s» is not a valid office name; write «commune», or a lower-case name without spaces or accents, such as van_phong_dang_ky", p.excerpt("at")))
 	}
 	p.checkOwner(parsed.Kind, parsed.Owner)
 	if parsed.Kind == KindColumns {
@@ -288,7 +288,7 @@ func (p *rowParser) checkMeanings() {
 
 		switch {
 		case isTime && slices.Contains(p.cells[:i], meaning):
-			p.refuseAt(column, i18n.T("an earlier column is already marked as «%s»; give this column its own class of districts, or write «-» to ignore it", meaning))
+			p.refuseAt(column, i18n.T("two columns of time limits are marked «%s»; mark this one with the class of districts that it applies to, such as time:mien_nui, or write «-» to ignore it", meaning))
 		case slices.Contains(plain, meaning):
 		case !isTime:
 			p.refuseAt(column, i18n.T("«%s» is not a column type; write number, duty, actor, time, time:CLASS or -", shorten(meaning, 60)))

@@ -177,7 +177,7 @@ func delimitedRecords(content []byte, separator rune) ([][]string, error) {
 		// Add a record for each empty line that the reader skipped, because a spreadsheet counts those lines as rows.
 		records = append(records, make([][]string, skipped)...)
 		if err != nil { // with these settings, only a misplaced quotation mark causes an error
-			return nil, i18n.NewError("row %d of the worksheet has a quotation mark out of place", len(records)+1)
+			return nil, i18n.NewError("row %d of the worksheet has a quotation mark out of place; remove the mark, or save the worksheet as .xlsx", len(records)+1)
 		}
 		records = append(records, record)
 	}
@@ -238,7 +238,7 @@ func checkHeading(cells []string) error {
 		if i >= len(cells) || headingWords.english(cells[i]) != name {
 			cell := string(rune('A'+i)) + "1"
 			wanted := i18n.Text{VI: headingWords.vietnamese(name), EN: name}
-			return i18n.NewError("cell %s must be «%v»; keep the first row and the first nine columns of the worksheet as they were written", cell, wanted)
+			return i18n.NewError("the heading in cell %s must be «%v»; restore the worksheet's original headings and the order of its first nine columns", cell, wanted)
 		}
 	}
 	return nil

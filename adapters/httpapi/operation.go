@@ -93,7 +93,7 @@ var operations = []operation{
 	},
 	{
 		"procedure-adopt", http.MethodPost, "/adoptions", auth.OpProcedureAdopt, handle((*call).adopt),
-		i18n.T("Put a version of a procedure, or a calendar, in force in many districts"),
+		i18n.T("Adopt a procedure version or a calendar in many districts at once"),
 	},
 
 	// case.go (reads) and command.go (commands and their options)
@@ -194,7 +194,7 @@ var operations = []operation{
 	// case.go
 	{
 		"mine", http.MethodGet, "/mine", auth.OpWorkList, handle((*call).listWork),
-		i18n.T("List an officer's worklist: assigned, unclaimed, covered as a substitute, and waiting"),
+		i18n.T("List an officer's cases: assigned to them, unclaimed, handled for an absent colleague, or waiting on others"),
 	},
 	{
 		"find", http.MethodGet, "/find", auth.OpCaseList, handle((*call).searchCases),

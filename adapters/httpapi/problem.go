@@ -182,7 +182,7 @@ func (s *server) prefersPlainText(ctx huma.Context) bool {
 func (c *call) validationProblem(invalid *huma.ErrorModel) *wire.Problem {
 	if invalid.Status == http.StatusUnsupportedMediaType {
 		problem := newProblem(web.CodeContentType, c.lang)
-		problem.Detail = i18n.T("send it with Content-Type: application/json; with curl: --json").In(c.lang)
+		problem.Detail = i18n.T("send the request body with the header Content-Type: application/json; with curl, use --json").In(c.lang)
 		return problem
 	}
 

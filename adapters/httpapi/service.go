@@ -65,7 +65,7 @@ func addActingFor(r *http.Request, who view.Identity) (view.Identity, error) {
 		return who, err
 	}
 	if isApplicant {
-		return who, actingForProblem(r, web.CodeDenied, "a service acts for an applicant only under /api/v1/applicant")
+		return who, actingForProblem(r, web.CodeDenied, "a service cannot act for an applicant at this endpoint; use the endpoints under /api/v1/applicant")
 	}
 	who.Officer = id
 	return who, nil

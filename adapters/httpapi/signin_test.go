@@ -100,7 +100,7 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 
 	change := url.Values{"current": {"wrong"}, "password": {"battery horse correct"}}
 	expectPage(t, b.send(t, "/password", nil), 200, "Lê Thị Bình", "using a link issued by Phạm Chi")
-	expectPage(t, b.send(t, "/password", change), 422, "the current password or the code is wrong", "Lê Thị Bình")
+	expectPage(t, b.send(t, "/password", change), 422, "the current password or the verification code is wrong", "Lê Thị Bình")
 	change.Set("current", "correct horse battery")
 	unchanged := url.Values{"current": {"correct horse battery"}, "password": {"correct horse battery"}}
 	expectPage(t, b.send(t, "/password", unchanged), 422, "must differ from the current one")

@@ -233,7 +233,7 @@ func TestRolesAreWrittenAndShownByTitle(t *testing.T) {
 	f.loadFile(strings.Replace(provinceFile, "signer: ubnd", "signer: ubnd, van_thu: ubnd", 1))
 	const districts, headings = "Code,Title\n4,Xã Tân An\n", "Code,Login,Name,Unit,Roles\n"
 	f.expectRefusal([]string{districts, headings + "4,yen,Yến,Ủy ban,Citizen reception"},
-		"b, row 2: «Citizen reception» has an unknown role; write roles that are bound to a unit, or some of these: "+
+		"b, row 2: «Citizen reception» includes an unknown role; use only roles that the district has bound to a unit, or these: "+
 			"One-stop desk, Responsible officer")
 
 	staff := headings + `4,yen,Yến,Ủy ban,"bộ phận một cửa; Lãnh đạo phòng, Signatory, signer, van_thu"`
@@ -293,7 +293,7 @@ func TestInvalidSheetsReportAllDiagnosticsAndLoadNothing(t *testing.T) {
 		"a, row 5: the code «4» is also in a, row 2",
 		"a, row 6: the cell «Title» is empty",
 		"a, row 7: no district has the code «99»",
-		"a, row 8: that district has no unit «Nam»; write one of these: Tân An; Tân Ân",
+		"a, row 8: the district named in this cell has no unit «Nam»; write one of its units: Tân An; Tân Ân",
 		"a, row 9: «Tân An» names no unit",
 		"a, row 10: this department has no staff rows",
 		"a, row 11: code «1-6»",
@@ -301,8 +301,8 @@ func TestInvalidSheetsReportAllDiagnosticsAndLoadNothing(t *testing.T) {
 		"b, row 8: no district has the code «77»",
 		"b, row 9: the login «Yen» also appears in b, row 2",
 		"b, row 10: the login «lan» is in use",
-		"b, row 11: «cuc» is in this unit already, in b, row 5",
-		"b, row 12: that district has no unit «Phòng Lạ»",
+		"b, row 11: «cuc» is already listed for this unit, in b, row 5",
+		"b, row 12: the district named in this cell has no unit «Phòng Lạ»",
 		"b, row 13: «singer» has an unknown role",
 		`b, row 14: "g g" cannot be`,
 		"b, row 15: ",

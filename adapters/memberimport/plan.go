@@ -165,9 +165,9 @@ func (p *plan) addDistrict(r row) {
 	case m.isListed():
 		p.diagnostics.add(r.place, "the code «%s» is also in %v; correct it, or delete one of the rows", code, m.row.text())
 	case p.existing[m.id].Organisation.Membership() == nil:
-		p.notes.add(r.place, "«%v» already exists, but will not follow the province's standard until it joins as a member", p.existing[m.id].Title)
+		p.notes.add(r.place, "the district «%v» already exists, but is not a member of the province; it will follow the province's standard only after it joins", p.existing[m.id].Title)
 	case r.cell(levelColumn) != "" && m.isDepartment != isDepartment:
-		p.diagnostics.add(r.place, "«%v» already has this code, but at a different level; correct the code or the level", p.existing[m.id].Title)
+		p.diagnostics.add(r.place, "this code belongs to the district «%v», which is at a different level of government than the row says; correct the row's code or level", p.existing[m.id].Title)
 	}
 	p.list(m, r)
 }
@@ -452,7 +452,7 @@ func (p *plan) findUnit(at place, m *member, title string) string {
 	}
 
 	if titles != nil || !m.isNew { // if a new department has no units at all, that has already been reported
-		p.diagnostics.add(at, "that district has no unit «%s»; write one of these: %v", title, i18n.Join(titles, "; "))
+		p.diagnostics.add(at, "the district named in this cell has no unit «%s»; write one of its units: %v", title, i18n.Join(titles, "; "))
 	}
 	return ""
 }

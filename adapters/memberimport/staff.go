@@ -86,7 +86,7 @@ func (p *plan) addPost(m *member, r row) {
 
 	path := "units." + id + ".officers." + login
 	if earlier, isRepeated := m.posts[path]; isRepeated {
-		p.diagnostics.add(r.place, "«%s» is in this unit already, in %v; keep one row, with all the roles", login, earlier.text())
+		p.diagnostics.add(r.place, "the login «%s» is already listed for this unit, in %v; keep one row, and put all of the officer's roles in it", login, earlier.text())
 		return
 	}
 	m.posts[path] = r
@@ -117,7 +117,7 @@ func (p *plan) checkRoles(m *member) {
 	byPlace := func(a, b row) int { return a.compare(b.place) }
 	for _, r := range slices.SortedFunc(maps.Values(m.posts), byPlace) {
 		if slices.ContainsFunc(r.roles(), isUnknown) {
-			p.diagnostics.add(r.place, "«%s» has an unknown role; write roles that are bound to a unit, or some of these: %s",
+			p.diagnostics.add(r.place, "the list of roles «%s» includes an unknown role; use only roles that the district has bound to a unit, or these: %s",
 				r.cell(rolesColumn), i18n.Join(offeredRoles(p.province.Wards), ", "))
 		}
 	}

@@ -33,7 +33,7 @@ var notDistributed = Setting{
 	Name:   "motcua.district",
 	Value:  "local",
 	Wanted: "distributed",
-	Why:    i18n.T("Citus is installed, but all tables are on the coordinator; stop the servers and migrate the database"),
+	Why:    i18n.T("Citus is installed, but the tables have not been distributed to its workers; stop the motcua servers and migrate the database"),
 }
 
 // prepareCitus is called when the store is opened. If the database has the Citus extension, it distributes the tables

@@ -154,7 +154,7 @@ var rules = []rule{
 	},
 	{
 		name: "default_transaction_isolation", wanted: "read committed", ok: equals("read committed"),
-		why: i18n.T("motcua's commit function relies on this isolation level"),
+		why: i18n.T("the SQL function that saves motcua's data needs the isolation level read committed"),
 	},
 	{
 		name: "pg_is_in_recovery", wanted: "false", ok: equals("false"),
@@ -174,7 +174,7 @@ var rules = []rule{
 	},
 	{
 		name: "max_prepared_transactions", wanted: "0", ok: isZeroUnlessCitus,
-		why: i18n.T("a forgotten prepared transaction holds its locks forever; preloading Citus raises this setting, so a database without Citus needs a server that does not preload it"),
+		why: i18n.T("a forgotten prepared transaction would hold its locks forever; set this to 0, and do not preload Citus, which raises the setting"),
 	},
 	{
 		name: "login of the role", wanted: "true", ok: isTrueIfCitus,
@@ -226,7 +226,7 @@ var rules = []rule{
 	},
 	{
 		name: "planner settings of a role", wanted: "none", warn: true, ok: equals("none"),
-		why: i18n.T("planner settings on a role slow down reports; only motcua's commit function should change these settings"),
+		why: i18n.T("query planner settings on a database role slow down reports; remove them from the role"),
 	},
 	{
 		name: "settings of motcua.cases", warn: true, ok: equals(casesSettings), wanted: casesSettings,
@@ -357,7 +357,7 @@ func evaluateBlockers(blockers []vacuumBlocker, firstSeen map[string]time.Time) 
 					Name:   "pg_read_all_stats",
 					Value:  "false",
 					Wanted: "true",
-					Why:    i18n.T("the schema owner cannot see other users' old snapshots"),
+					Why:    i18n.T("motcua cannot see whether other users' sessions are blocking vacuum; grant pg_read_all_stats to the schema owner"),
 				})
 			}
 			continue

@@ -239,7 +239,7 @@ func (req *request) papers(c *applicant.Case) []paper {
 
 		isEarlierFile := issued.Kind == applicant.FileKind && !issued.IsResult
 		if isEarlierFile && (c.Status == applicant.Ready || c.Status == applicant.Ended) {
-			papers[i].Remark = req.tr("Sent earlier. This is not the result.")
+			papers[i].Remark = req.tr("We sent you this paper earlier. It is not your result.")
 		}
 
 		// The office may issue a new receipt, with a new due date, after it gets missing documents or a payment.

@@ -70,7 +70,7 @@ func (p *Printer) auditVerdict(audit *auditview.Audit) {
 		p.Line("  %s", p.Tr("internal id: %s", discrepancy.Case))
 	}
 	if audit.IsUnverified {
-		p.Line("%s", p.Tr("UNVERIFIED: the audit has failed, so nothing below is proved. Cases counted: %d; omitted: %d.",
+		p.Line("%s", p.Tr("UNVERIFIED: the audit has failed, so nothing below is proved. Cases included in the figures: %d; left out: %d.",
 			audit.Cases, audit.Omitted))
 	}
 }
@@ -100,9 +100,9 @@ func (p *Printer) auditDates(audit *auditview.Audit) {
 
 	dated := view.FormatTime(audit.Dated, audit.Zone)
 	checkpointed := view.FormatTime(audit.Checkpointed, audit.Zone)
-	p.Line("%s", p.Tr("Figures are as of %s. The database is dated %s, and the newest checkpoint was received on %s.", asOf, dated, checkpointed))
+	p.Line("%s", p.Tr("Figures are as of %s. The audited database is dated %s, and the witness received its newest checkpoint on %s.", asOf, dated, checkpointed))
 	if len(audit.Figures) > 1 && audit.Checkpointed.After(audit.Dated) {
-		p.Line("%s", p.Tr("Each checkpoint moves the date of the figures forward only for its own district, not for the other districts."))
+		p.Line("%s", p.Tr("Each district's figures are as of the database's date or that district's newest checkpoint, whichever is later."))
 	}
 }
 

@@ -47,7 +47,7 @@ func EffectGroups(effect admin.Effect, lang i18n.Lang) (groups []EffectGroup) {
 		}
 		for _, continued := range district.Continued {
 			count := p.Tr("%d {change|changes}", continued.Records)
-			own.Lines = append(own.Lines, p.Tr("successor of %s: %s", continued.Title, count))
+			own.Lines = append(own.Lines, p.Tr("successor of the district %s (%s recorded in that district's configuration log)", continued.Title, count))
 		}
 
 		i := slices.IndexFunc(groups, func(g EffectGroup) bool {
@@ -140,7 +140,7 @@ func EffectNotes(effect admin.Effect, lang i18n.Lang) []string {
 	for _, role := range effect.Unbound {
 		if role.IsOffice {
 			lines = append(lines,
-				p.Tr("The office «%s» (%s) is not bound to a unit, so the desk will record that office's answers.", role.Title, role.Role))
+				p.Tr("The outside office «%s» (role %s) is not bound to a unit, so it cannot answer requests in motcua. The desk will enter its answers by hand.", role.Title, role.Role))
 		}
 	}
 	return append(lines, p.openCaseLines(effect)...)

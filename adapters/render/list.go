@@ -34,7 +34,7 @@ func casesText(l view.Cases, lang i18n.Lang) string {
 		p.Line("%s", l.Sample.Message().In(lang))
 	}
 	if l.Next != nil {
-		p.Line("%s", p.Tr("More results after %q", *l.Next))
+		p.Line("%s", p.Tr("There are more results; the next page starts after the cursor %q", *l.Next))
 	}
 	return p.String()
 }
@@ -122,7 +122,7 @@ func (p *Printer) whyListed(c *view.ListedCase) string {
 	case view.WhyUnclaimed:
 		return p.Tr("not claimed")
 	case view.WhyReturned: // the case went automatically to a colleague
-		return p.Tr("with %s; you may take it over", c.Assignee.OfficerLabel())
+		return p.Tr("assigned to %s; you may take it over", c.Assignee.OfficerLabel())
 	case view.WhyWaiting:
 		return p.Tr("waiting on others")
 	case view.WhyVacant:

@@ -21,7 +21,7 @@ func migrationText(migration view.Migration, lang i18n.Lang) string {
 	}
 
 	for _, staying := range migration.Reasons {
-		p.Line("%s", p.Tr("Not migrated (%s): %s", strconv.Itoa(staying.Cases), staying.Reason))
+		p.Line("%s", p.Tr("Cases not migrated: %s. Reason: %s", strconv.Itoa(staying.Cases), staying.Reason))
 		p.writeMigratedCases(&migration, staying.Reason)
 	}
 

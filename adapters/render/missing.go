@@ -61,7 +61,7 @@ func damagedList(damaged []view.DamagedCase, lang i18n.Lang) string {
 		items = append(items, p.Tr("%d other {case|cases}", more))
 	}
 	if unnamed := len(damaged) - len(numbers); unnamed > 0 {
-		items = append(items, p.Tr("%d {case|cases} that cannot be named", unnamed))
+		items = append(items, p.Tr("%d {case|cases} whose case number cannot be shown", unnamed))
 	}
 	return strings.Join(items, ", ")
 }

@@ -139,7 +139,7 @@ func procedureDiffText(diff ProcedureDiff, lang i18n.Lang) string {
 	}
 	p.Line("  %s: %s", p.Tr("unchanged"), p.Tr("%d {step|steps}", diff.SameSteps))
 	if diff.SameRules {
-		p.Line("%s", p.Tr("Cases are handled the same way."))
+		p.Line("%s", p.Tr("Both versions handle cases in the same way."))
 	}
 	return p.String()
 }
@@ -179,10 +179,10 @@ func (p *Printer) differenceSentence(change *Difference) string {
 	if strings.HasSuffix(change.Path, ".not_by") {
 		var parts []string
 		if was != "" {
-			parts = append(parts, p.Tr("the person who did %s may now do this too", was))
+			parts = append(parts, p.Tr("the person who did %s may now also make this transition", was))
 		}
 		if is != "" {
-			parts = append(parts, p.Tr("the person who did %s may no longer do this", is))
+			parts = append(parts, p.Tr("the person who did %s may no longer make this transition", is))
 		}
 		return change.Of + ": " + strings.Join(parts, "; ")
 	}

@@ -99,7 +99,7 @@ func (v *Verification) compareProcedure(name string, copies []VersionCopy, lang 
 	}
 
 	rulesDiffer := func(a, b VersionCopy) bool { return a.Version == b.Version && a.RulesHash != b.RulesHash }
-	add("rules", p.Tr("the same version has different rules"), conflictingCopies(copies, rulesDiffer))
+	add("rules", p.Tr("copies of the same version have different rules"), conflictingCopies(copies, rulesDiffer))
 
 	// Compare only the districts' copies. A database itself keeps old versions too, which is not a divergence.
 	districtsDiffer := func(a, b VersionCopy) bool {

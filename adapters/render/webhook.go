@@ -47,7 +47,7 @@ func webhooksText(list webhook.Webhooks, lang i18n.Lang) string {
 // failed post.
 func (p *Printer) writeWebhookProblems(hook *webhook.Webhook) {
 	if rejection := hook.Rejection; rejection != nil {
-		p.Line("%s", p.Tr("the receiver of webhook %s has been rejecting events since %s; rejected events are sent again only if you retry them: %s",
+		p.Line("%s", p.Tr("the receiver of webhook %s has been rejecting events since %s; rejected events are sent again only if you retry them; error: %s",
 			hook.ID, view.FormatTime(rejection.Since, hook.Zone), rejection.Error))
 	}
 

@@ -48,7 +48,7 @@ func (p *Printer) writeOfficerFigures(log *report.WorkLog) {
 	p.Line("%s, %s: %s", cmp.Or(log.OfficerName, log.Officer), period, p.Tr("%d {work item|work items}", log.Count))
 
 	if median := log.UnitMedianSteps; median != nil { // nil if the officer had no role in the period, and so no unit
-		p.Line("%s", p.Tr("Steps: %d; the median in their unit is %s", log.Steps, p.decimal(*median)))
+		p.Line("%s", p.Tr("Steps worked on: %d; median for the officer's unit: %s", log.Steps, p.decimal(*median)))
 	}
 	p.Line("%s", p.Tr("Currently assigned: %d pending, %d overdue", log.Pending, log.ResultOverdue))
 	p.Line("%s", p.Tr("Cases sent back: %d; overrun in the cases counted in this period: %s",
@@ -74,7 +74,7 @@ func (p *Printer) writeWorkTotals(log *report.WorkLog) {
 		log.InTime, countOver(log.WorkTotals), log.NoDue, ofSteps))
 	if ofSteps != ofCases {
 		p.Line("%s", p.Tr("%s is the overrun of the steps below. Each step counts in the period in which the officer last held it.", ofSteps))
-		p.Line("%s", p.Tr("%s is the overrun that the overview shows. The overview counts a whole case in the period in which the case first became late or, if it was never late, in the period in which it was resolved.",
+		p.Line("%s", p.Tr("%s is the overrun shown in the overview. There, a late case counts in the period in which it first became late. Any other case counts in the period in which it was resolved.",
 			ofCases))
 	}
 }

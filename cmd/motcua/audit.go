@@ -65,10 +65,10 @@ func auditReplayCmd(app *app) *cobra.Command {
 
 	flags := app.Flags(cmd)
 	flags.Add(&replay.showsDetails, "--details", "List every district, and every item that needs an explanation")
-	flags.Add((*string)(&replay.period), "--period PERIOD", "For the cases received in this period, such as 2026-03 or 2026-Q1, count the findings and how many cases met their original due date")
+	flags.Add((*string)(&replay.period), "--period PERIOD", "Count the findings, and the original due dates met, for cases received in this period, such as 2026-03 or 2026-Q1")
 	flags.Add(&replay.checkpointFolder, "--checkpoints FOLDER", "Compare the database with the checkpoints in this folder")
-	flags.Add(&replay.until, "--until TIME", "Ignore checkpoints received after this time, such as those that are newer than the audited backup")
-	flags.Add(&replay.accepted, "--accept CODE", "Accept the database restore that has this code, although the restore lost entries that a checkpoint covers")
+	flags.Add(&replay.until, "--until TIME", "Ignore checkpoints that the witness received after this time; use this to audit an older backup")
+	flags.Add(&replay.accepted, "--accept CODE", "Accept a database restore that lost checkpointed entries; the audit prints the restore's CODE")
 	flags.Add(&replay.calendar, "--calendar NAME", "Compare the districts' calendars with this built-in calendar or file")
 	flags.Add(&replay.ref, "--case CASE", "Replay only this case; to compare one case with a checkpoint, use audit prove")
 	return cmd
@@ -176,7 +176,7 @@ func (r *auditReplay) report(result auditview.Audit, hasCheckpoints bool) error 
 	}
 
 	if r.until == "" && failsNewerCheckpoint(result) {
-		fmt.Fprintln(r.Err, r.Tr("If this copy is older than the checkpoint, add --until with the time at which you asked for the copy."))
+		fmt.Fprintln(r.Err, r.Tr("If you are auditing a copy of the database that is older than the checkpoint, add --until with the time at which you requested that copy."))
 	}
 	return auditFailure(result)
 }
@@ -213,7 +213,7 @@ func auditFailure(result auditview.Audit) error {
 	for _, loss := range result.Losses {
 		acceptFlags += " --accept " + loss.Code
 	}
-	message := i18n.T("ask why the database was restored, and what was lost; if you accept the explanation, run this again with%s", acceptFlags)
+	message := i18n.T("ask the operator why the database was restored, and what was lost; if you accept the explanation, run this command again with%s", acceptFlags)
 	return &cli.ExitError{Status: cli.StatusLost, Message: message}
 }
 

@@ -17,10 +17,10 @@ func auditCheckpointCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "checkpoint",
 		Short: app.Tr("Print a signed checkpoint for a witness to keep"),
-		Long: app.Tr("Print a checkpoint: a signed hash of a district's whole log and its configuration log. A checkpoint " +
-			"is\na few lines long and contains no personal data.\n\nSend the checkpoint to the witness before work " +
-			"continues. Entries that are recorded after the checkpoint\nis made, but before the witness receives " +
-			"it, will look backdated."),
+		Long: app.Tr("Print a checkpoint: a signed hash of the district log and the configuration log. A checkpoint is\na " +
+			"few lines long and contains no personal data.\n\nSend the checkpoint to the witness before officers " +
+			"record anything more. An entry that is recorded after\nthe checkpoint is made, but before the witness " +
+			"receives the checkpoint, will look backdated in an audit."),
 		Example: "  motcua audit checkpoint\n  motcua audit checkpoint --district phuong-hoan-kiem > today.txt",
 		Args:    cobra.NoArgs,
 		RunE: app.withStore(cli.ReadOnly, func(ctx context.Context, s *session, _ []string) error {

@@ -30,13 +30,14 @@ func auditExportCmd(app *app) *cobra.Command {
 		Use:   "export",
 		Short: app.Tr("Export the journals as XES or OCEL 2.0 for process mining"),
 		Long: app.Tr("Export the journals of all cases as an event log for process mining, in XES (IEEE 1849) or OCEL 2.0\n" +
-			"(JSON). The export reflects the moment at which it starts. It omits field values, attachments and\n" +
-			"applicants. If the file name ends in .gz, the file is compressed.\n\nThe actor and the assignee are " +
-			"separate attributes. org:resource is the officer who acted. org:group,\norg:role and motcua:assignee " +
-			"are the unit, role and officer that hold the case after the entry; an ended\ncase keeps its last " +
-			"assignee. The ids of units and officers are prefixed with their district.\nWhile a case is at another " +
-			"office, org:group is that office, and the role and the officer are those\nthat follow it up.\n\n" +
-			"Activities are named in the language of --lang. motcua:event is the name in the procedure file."),
+			"(JSON). The log shows the cases as they were when the export started. It omits field values, " +
+			"attachments\nand applicants. If the file name ends in .gz, the file is compressed.\n\nThe actor and the " +
+			"assignee are separate attributes. org:resource is the officer who acted. org:group,\norg:role and " +
+			"motcua:assignee are the unit, role and officer that hold the case after the entry; an ended\ncase " +
+			"keeps its last assignee. The ids of units and officers are prefixed with their district.\nWhile a " +
+			"case is at another office, org:group is that office, and org:role and motcua:assignee say who\nin the " +
+			"district follows the case up.\n\nActivities are named in the language of --lang. motcua:event is the " +
+			"event's name in the procedure file."),
 		Example: "  motcua audit export --out city.xes.gz\n  motcua audit export --format ocel --district phuong-hoan-kiem --out ward.json",
 		Args:    cobra.NoArgs,
 		PreRunE: export.check,

@@ -226,7 +226,7 @@ func takeCheckpoint(
 	// Do not trust the source. The archive files a checkpoint under the district that the checkpoint names, so a
 	// checkpoint of another district would leave the requested district unchecked.
 	if current.District != district {
-		return checkpoint.Witnessed{}, i18n.NewError("received a checkpoint of the wrong district, %s", current.District)
+		return checkpoint.Witnessed{}, i18n.NewError("asked for one district's checkpoint, but received a checkpoint of another district, %s", current.District)
 	}
 
 	proofs := &checkpoint.Consistency{Log: sent.Proof, ConfigLog: sent.ConfigLogProof}

@@ -21,7 +21,7 @@ func calendarCmd(app *app) *cobra.Command {
 // flag, or the default calendar if the flag is absent. Call that function after the flags have been parsed.
 func calendarFlag(app *app, cmd *cobra.Command) func(context.Context) (*calendar.Calendar, error) {
 	var name *string
-	app.Flags(cmd).Add(&name, "--calendar NAME|FILE", "Use this calendar: a built-in one such as england, a file, or a version named in a journal (default: vietnam, unless the district of --db is in another country)")
+	app.Flags(cmd).Add(&name, "--calendar NAME|FILE", "Use this calendar: a built-in name such as england, a file, or a calendar version that a journal cites (default: vietnam, or the calendar of the district in --db if it is in another country)")
 	return func(ctx context.Context) (cal *calendar.Calendar, err error) {
 		app.IsAbroad = func() bool { return cal != nil && !cal.Zone().IsVietnam() }
 		if name == nil {

@@ -43,8 +43,8 @@ func calendarDueCmd(app *app) *cobra.Command {
 	flags.Add(&due.n, "--n N", "Count N days, hours or other units; not needed for same_day")
 	flags.Add(&due.Start, "--start TIME", "Start counting at this time")
 	flags.Add(due.parsePause, "--pause FROM..TO", "Pause the count from FROM to TO; omit TO if it is still paused (repeatable)")
-	flags.Add(&due.Cutoff, "--cutoff HH:MM", "Set the daily cut-off time, such as 15:00; a start at or after it counts from a later date")
-	flags.Add(due.OnSupplement, "--on-supplement resume|restart", "Resume or restart the count after a pause")
+	flags.Add(&due.Cutoff, "--cutoff HH:MM", "Set the daily cut-off time, such as 15:00; if --start is at or after the cut-off, counting begins on a later day")
+	flags.Add(due.OnSupplement, "--on-supplement resume|restart", "After a pause, continue the count where it stopped (resume) or count from zero (restart)")
 	flags.Add(&due.file, "--file FILE", "Read queries from FILE as JSON lines; - is standard input")
 
 	cli.Complete(cmd, "rule", rules...)

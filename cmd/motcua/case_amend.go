@@ -36,11 +36,11 @@ func caseAnswerCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "answer CASE [FINDING] --text TEXT",
 		Short: app.Tr("Answer a finding with an explanation"),
-		Long: app.Tr("Record an explanation for a case's findings. An officer whom a finding concerns can answer it, and " +
-			"so\ncan the head of a unit that it concerns. One explanation covers all findings of the case that " +
-			"concern that\nperson, and appears wherever those findings are shown.\n\nGive FINDING only to add to an " +
-			"earlier explanation. FINDING is the finding's title, its indicator, or the\nnumber of a journal entry " +
-			"that it cites. motcua case show lists the findings."),
+		Long: app.Tr("Record an explanation for a case's findings. A finding can be answered by an officer whom it " +
+			"concerns, or\nby the head of a unit that it concerns. Your explanation covers all of the case's " +
+			"findings that concern\nyou, and is shown with each of them.\n\nGive FINDING only to add to an earlier " +
+			"explanation. FINDING is the finding's title, its indicator, or the\nnumber of a journal entry that it " +
+			"cites. motcua case show lists the findings."),
 		Example: `  motcua case answer 0001 --as minh --text ` + app.Tr("\"The civil register was down\""),
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {

@@ -100,7 +100,7 @@ func (s *session) nameAssignee(ctx context.Context, id string, refusal *casefile
 	refusal.Reason = i18n.T("%s; the case is with %s", refusal.Reason, who)
 	if assignee.Vacant && assignee.Role != organisation.AnyRole {
 		rank, _ := procedure.SplitRole(assignee.Role)
-		refusal.Reason = i18n.T("%s, which needs somebody with the role «%s»", refusal.Reason, rank)
+		refusal.Reason = i18n.T("%s, where nobody with the required role «%s» is available", refusal.Reason, rank)
 	}
 }
 
@@ -109,7 +109,7 @@ func caseExtendCmd(app *app) *cobra.Command {
 	flags := newCommandFlags(engine.Extend)
 	cmd := &cobra.Command{
 		Use:     "extend CASE TIMER",
-		Short:   app.Tr("Extend a time limit; the TIMER \"visit\" is the limit of the current step"),
+		Short:   app.Tr(`Extend a time limit; to extend the current step's limit, give "visit" as TIMER`),
 		Example: `  motcua case extend 0003 legal --as minh --add "2 working days" --reason ` + app.Tr("\"It must be verified\""),
 		Args:    cobra.ExactArgs(2),
 		RunE: app.update(func(ctx context.Context, s *session, args []string) error {

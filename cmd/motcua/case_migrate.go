@@ -51,10 +51,10 @@ func caseMigrateCmd(app *app) *cobra.Command {
 	flags.Require(&from, "--from VERSION", "Migrate the open cases of this version")
 	flags.Require(&to, "--to VERSION", "Migrate the cases to this version, which must be in force")
 	flags.Require(&migration.Reason, "--reason TEXT", "Record this reason in each case")
-	flags.Add(&migration.States, "--state OLD=NEW", "Map the state OLD of the old version to the state NEW of the new version; leave NEW empty to waive the step OLD for cases that have not reached it")
+	flags.Add(&migration.States, "--state OLD=NEW", "Move cases in the old version's state OLD to the new version's state NEW. If NEW is empty, cases that have not yet reached the step OLD no longer need that step")
 	flags.Add(&apply, "--apply", "Record the migration; without this flag, nothing changes")
 	flags.Add(&district, "--district DISTRICT", "Migrate only in this district (default: all)")
-	flags.Add(&migration.By, "--as OFFICER", "Record this administrator as the author; with several districts, write DISTRICT:ID, such as tinh:lan (default: the operator)")
+	flags.Add(&migration.By, "--as OFFICER", "Record the migration in this administrator's name (default: the operator). For an administrator of several districts, write DISTRICT:ID, such as tinh:lan")
 	flags.Add(&at, "--at TIME", "With --apply, migrate at this time (virtual clock only)")
 	return cmd
 }
@@ -87,7 +87,7 @@ func (s *session) migrateCases(ctx context.Context, migration engine.Migration, 
 
 	// In a dry run, Migrated counts the cases that would be migrated.
 	if doc.DryRun && doc.Migrated > 0 {
-		s.advise("Add --apply to migrate them.")
+		s.advise("To migrate these cases, run the command again with --apply.")
 	}
 	if len(doc.Missing) > 0 {
 		return cli.ErrRejected

@@ -78,7 +78,7 @@ func caseDueCmd(app *app) *cobra.Command {
 	}
 
 	query.add(app, cmd)
-	app.Flags(cmd).Add(&timer, "--timer TIMER", "Explain only this case timer; \"visit\" is the limit of the current step")
+	app.Flags(cmd).Add(&timer, "--timer TIMER", `Explain only the case timer with this name; write "visit" for the timer of the current step`)
 	return cmd
 }
 

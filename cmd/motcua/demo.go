@@ -150,7 +150,7 @@ func (d *demo) printNextSteps(story *render.Story) {
 		dbFlag = " --db city.db"
 		fmt.Fprintf(d.Err, "\n%s\n  motcua demo --seed %d%s\n", d.Tr("Try next:"), d.sample.Seed, dbFlag)
 	case cli.IsPostgres(d.DB): // do not print the URL, which may contain a password
-		fmt.Fprintf(d.Err, "\n%s\n", d.Tr("Try next, with MOTCUA_DB set to that URL:"))
+		fmt.Fprintf(d.Err, "\n%s\n", d.Tr("Set MOTCUA_DB to the URL that you gave with --db, and then try:"))
 	default:
 		dbFlag = " --db " + shellQuote(d.DB)
 		fmt.Fprintf(d.Err, "\n%s\n", d.Tr("Try next:"))

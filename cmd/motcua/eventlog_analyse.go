@@ -45,11 +45,11 @@ func logAnalyseCmd(app *app) *cobra.Command {
 	}
 
 	flags := app.Flags(cmd)
-	flags.Add(&analyse.UnitNames, "--unit KEY", "Read units from this attribute, or by this rule of the mapping file (repeatable)")
+	flags.Add(&analyse.UnitNames, "--unit KEY", "Read each event's unit from the attribute KEY, or with the rule named KEY in the mapping file (repeatable)")
 	flags.Add(&analyse.ActorKey, "--actor KEY", "Also measure handovers between people, reading each person from this attribute")
 	flags.Add(&analyse.ActivityKey, "--activity KEY", "Read activities from this attribute (default: concept:name)")
 	flags.Add(&analyse.Repeats, "--lifecycle VALUE", "When counting repeated activities, count only events with this lifecycle:transition value")
-	flags.Choice(&analyse.missing, "--missing skip|break|own", "Choose how to treat events without a unit: skip them, break the sequence there, or count them as their own unit")
+	flags.Choice(&analyse.missing, "--missing skip|break|own", `Choose how to treat an event that has no unit: skip ignores the event, break splits the case's sequence of units at the event, and own treats "no unit" as a separate unit`)
 	flags.Choice(&analyse.order, "--order file|time", "Order events as in the file, or by time")
 	flags.Add(&analyse.calendar, "--calendar NAME|FILE", "Count working time by this calendar (default: the calendar in the mapping file, or weekdays)")
 
@@ -59,9 +59,9 @@ func logAnalyseCmd(app *app) *cobra.Command {
 	cmd.MarkFlagsMutuallyExclusive("thread", "case")
 	flags.Range(&analyse.Top, 0, cli.Unlimited, "--top N", "Show N lines of each list in the text output")
 
-	flags.Add(&analyse.CaseColumn, "--case-column COLUMN", "Read cases from this CSV column (default: case:concept:name) or OCEL object type (default: case, or the only one)")
-	flags.Add(&analyse.TimeColumn, "--time-column COLUMN", "Read times from this CSV column, in the calendar's zone unless they have an offset (default: time:timestamp)")
-	flags.Add(&analyse.StartColumn, "--start-column COLUMN", "Read start times from this CSV column, so that each row gives a start and a completion")
+	flags.Add(&analyse.CaseColumn, "--case-column COLUMN", "Read case ids from this CSV column (default: case:concept:name). For OCEL, name the object type that represents a case (default: case, or the log's only object type)")
+	flags.Add(&analyse.TimeColumn, "--time-column COLUMN", "Read timestamps from this CSV column (default: time:timestamp). A timestamp without a UTC offset is read in the calendar's time zone")
+	flags.Add(&analyse.StartColumn, "--start-column COLUMN", "Read each activity's start time from this CSV column; each row then gives two events, a start and a completion")
 	flags.Add(analyse.parseTimeFormat, "--time-format FORMAT", "Parse CSV dates in this format, such as mm/dd/yyyy (default: detected, day before month)")
 
 	flags.Add(&analyse.mapFile, "--map FILE", "Read further options from this mapping file")
@@ -141,7 +141,7 @@ func (l *logAnalyse) run(cmd *cobra.Command, _ []string) (err error) {
 		fmt.Fprintln(l.Err, l.File+": "+unreadable.Text().In(l.Lang))
 	}
 	for _, column := range page.UnusedTimes {
-		fmt.Fprintln(l.Err, l.Tr("Warning: the column %q holds times but was not used. If each row has a start and an end, name them with --start-column and --time-column.", column))
+		fmt.Fprintln(l.Err, l.Tr("Warning: the column %q contains timestamps but was not used. If each row has a start time and an end time, name their columns with --start-column and --time-column.", column))
 	}
 
 	// --thread and --case set the same field, so check which flag was given.

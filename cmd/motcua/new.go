@@ -60,13 +60,13 @@ func calendarNewCmd(app *app) *cobra.Command {
 		// This fails if the national calendar does not cover a year, and that year's holidays cannot be predicted.
 		text, err := procedures.CalendarSkeleton(name, app.Lang, firstYear)
 		if err != nil {
-			return nil, "", cli.BadInput("there is no built-in list of holidays for %d and the following year", firstYear)
+			return nil, "", cli.BadInput("there is no built-in list of holidays for %d and the following year; choose another year with --from", firstYear)
 		}
 		return text, next, nil
 	}
 
 	cmd := app.newFileCommand(app.Tr("Create NAME.yaml with a starter working calendar"), skeleton)
-	app.Flags(cmd).Add(&firstYear, "--from YEAR", "Start the calendar in this year; it covers two years, or ten with --zone")
+	app.Flags(cmd).Add(&firstYear, "--from YEAR", "Start the calendar in this year; the calendar covers two years, or ten years if you give --zone")
 	app.Flags(cmd).Add(&zone, "--zone ZONE", "Use this time zone, such as Europe/London, and leave out the holidays of Viet Nam")
 	return cmd
 }

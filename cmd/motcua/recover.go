@@ -57,13 +57,12 @@ func recoverSnapshotCmd(app *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "snapshot",
 		Short: app.Tr("Record that the database was rolled back to a snapshot"),
-		Long: app.Tr(`Record that the database was rolled back, and may have lost recent work. motcua detects a restored backup
-and a failover, but it cannot detect that a whole disk or virtual machine was rolled back to a snapshot.
-In that case, run this command before you start the server.
-
-Case numbers then get a mark for the rest of the day, so that no number is issued twice. All users must
-sign in again. The database sends no messages and accepts no API tokens until you run
-motcua recover approve.`),
+		Long: app.Tr("Record that the database was rolled back, and may have lost recent work. motcua detects a restored " +
+			"backup\nand a failover, but it cannot detect that a whole disk or virtual machine was rolled back to " +
+			"a snapshot.\nAfter such a rollback, run this command before you start the server.\n\nFor the rest of " +
+			"the day, new case numbers include a random marker, so that no number is issued twice.\nAll users must " +
+			"sign in again. The database sends no messages and accepts no API tokens until you run\nmotcua recover " +
+			"approve."),
 		Args: cobra.NoArgs,
 		RunE: app.withStore(cli.Existing, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.within(ctx, &district); err != nil {
@@ -86,14 +85,14 @@ motcua recover approve.`),
 		}),
 	}
 
-	app.Flags(cmd).Add(&district, "--district DISTRICT", "Record the rollback only for this district; this also reopens a district after backup --leave")
+	app.Flags(cmd).Add(&district, "--district DISTRICT", "Record the rollback only for this district. If motcua backup --leave closed the district in this database, the district is reopened")
 	return cmd
 }
 
 // adviseOfReopening prints the steps that remain after the user has cancelled a district's relocation to another
 // database.
 func (s *session) adviseOfReopening() {
-	s.advise("If the district has been active in another database, close it there with motcua backup --leave. This database lacks the cases and case numbers that were issued there. Before you approve this database, revoke the tokens that were revoked there.")
+	s.advise("If the district has been active in another database, close the district there with motcua backup --leave. The cases and case numbers issued in the other database are missing from this one. If any tokens were revoked in the other database, revoke them here too before you approve this database.")
 }
 
 // adviseOfApproval tells the user if the database is waiting for an administrator's approval. A database needs approval

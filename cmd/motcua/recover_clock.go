@@ -18,14 +18,12 @@ func recoverClockCmd(app *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "clock DATE TIME",
 		Short: app.Tr("Confirm the system clock after a jump or a long downtime"),
-		Long: app.Tr(`Confirm that the system clock is correct. If the system clock jumps, or after more than ten working days
-of downtime, motcua rejects commands and fires no timers until you correct or confirm the time.
-
-If the clock is wrong, correct it; you do not need this command. If the clock is right, read the date
-and time from another clock and give them as arguments.
-
-A journal entry with a wrong date cannot be undone, so the command first backs up a SQLite database to a
-file in the same folder.`),
+		Long: app.Tr("Confirm that the system clock is correct. If the system clock jumps, or after more than ten working " +
+			"days\nof downtime, motcua rejects commands and fires no timers until you correct or confirm the time.\n\n" +
+			"If the system clock is wrong, correct it; you do not need this command. If the system clock is " +
+			"right, read\nthe date and time from an independent source, such as your phone, and give them as " +
+			"arguments.\n\nA journal entry with a wrong date cannot be undone, so the command first backs up a " +
+			"SQLite database to a\nfile in the same folder."),
 		Example: "  motcua recover clock 2027-03-01 08:30",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE:    app.withStore(cli.Existing, confirmClock),

@@ -14,14 +14,15 @@ func reportOfficerCmd(app *app) *cobra.Command {
 		Use:   "officer",
 		Short: app.Tr("Show an officer's work log, current cases and overrun"),
 		Long: app.Tr("Show an officer's work log for a period, for self-assessment. It lists the cases that the officer\n" +
-			"received and the steps that they held or ended, whether or not they finished them. A step belongs to " +
-			"the\nperiod in which the officer ended it or, failing that, last held it.\n\nThe overrun is the time " +
-			"that the officer held a case beyond the step's time budget, over all visits.\nIf a step is late, the " +
-			"hours before a forward or a release count first.\nLeave does not count, nor does time that a head has " +
-			"excused or charged to a unit. To show the workload,\nthe officer's number of steps is printed beside " +
-			"the median of everybody who had a role in their unit.\n\nThe report also shows how many cases the " +
-			"officer holds now, and the officer's overrun as the overview\ncounts it. With --json, it includes the " +
-			"figures of 13 weeks."),
+			"received, and the steps that the officer held or ended, including steps that the officer did not " +
+			"complete.\nA step counts in the period in which the officer ended it. If the officer did not end the " +
+			"step, it counts\nin the period in which the officer last held the case.\n\nThe overrun is the time that " +
+			"the officer held a case beyond the step's time budget, over all visits to\nthe step. If a step is " +
+			"late, the hours before the case was forwarded or released count first.\nLeave does not count, nor " +
+			"does time that a head has excused or charged to a unit. To show the workload,\nthe officer's number " +
+			"of steps is printed beside the median of everybody who had a role in their unit.\n\nThe report also " +
+			"shows how many cases the officer holds now, and the officer's overrun as the overview\nreport counts " +
+			"it. With --json, the report includes the figures of 13 weeks."),
 		Example: "  motcua report officer --as minh --period 2026-12",
 		Args:    cobra.NoArgs,
 		RunE: app.query(&at, func(ctx context.Context, s *session, _ []string) error {

@@ -28,9 +28,9 @@ func restoreCmd(app *app) *cobra.Command {
 		Long: app.Tr("Restore the backup FILE, and the attachments in the folder next to it, into the new or empty " +
 			"database that\n--db names. A restore is atomic and never overwrites data. If it is interrupted, run " +
 			"it again.\n\nWith --district, the command restores one district into a database that other districts " +
-			"may be using.\nSee motcua backup --help for how to relocate a district.\n\nAfter a restore, case " +
-			"numbers get a mark for the rest of the day, so that no number is issued twice.\nAll users must sign " +
-			"in again. The database sends no messages and accepts no API tokens until you run\nmotcua recover " +
+			"may be using.\nSee motcua backup --help for how to relocate a district.\n\nFor the rest of the day, new " +
+			"case numbers include a random marker, so that no number is issued twice.\nAll users must sign in " +
+			"again. The database sends no messages and accepts no API tokens until you run\nmotcua recover " +
 			"approve."),
 		Example: "  motcua restore backups/motcua-2026-12-24.db\n  motcua restore move/ward.db --district phuong-hoan-kiem",
 		Args:    cobra.ExactArgs(1),

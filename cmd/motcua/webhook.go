@@ -113,7 +113,7 @@ func webhookChangeCmd(app *app) *cobra.Command {
 		// There is no new secret to print, so just confirm the change. The user may be taking the webhook over from
 		// somebody who has left, so point out that this person may still know the secret.
 		if !change.NewSecret {
-			defer s.advise("The secret is unchanged. If somebody who has left knows it, run motcua webhook change %s --new-secret.", id)
+			defer s.advise("The secret is unchanged. If a former member of staff knows the secret, run motcua webhook change %s --new-secret.", id)
 			return app.PrintEither(doc, app.Tr("Webhook %s is changed.\n", id))
 		}
 		// Change retries undelivered events at once, but the receiver rejects their signatures until it has the new

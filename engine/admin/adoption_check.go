@@ -63,7 +63,7 @@ func (x *adopter) checkNotSuperseded(std *standard, check *districts.DraftCheck)
 	// version.
 	isAnswered := slices.ContainsFunc(check.Districts, only.concerns)
 	if isAnswered && !slices.ContainsFunc(x.standards, func(other *standard) bool { return !other.hidesSubject }) {
-		x.refuse("no district would run version %d, because a higher version is adopted; to go back, withdraw that version",
+		x.refuse("no district would run version %d, because a higher version is adopted; to go back, withdraw the higher version",
 			only.Version)
 	}
 }
@@ -175,7 +175,7 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 		return errs.New(errs.ErrInvalid, "%v does not cover the date %s", x.subjectText(), format(day))
 	}
 	if day := max(before.From, after.From); !current.Midnight(day).Equal(x.req.Calendar.Midnight(day)) {
-		x.refuse("the new calendar has a different time zone from the calendar in force")
+		x.refuse("the new calendar has a different time zone from the calendar in force; give the new calendar the same time zone")
 	}
 	if err := x.checkRange(ctx, std); err != nil {
 		return err
@@ -189,7 +189,7 @@ func (x *adopter) checkCalendar(ctx context.Context, std *standard) error {
 
 		differs := len(records) > 0 && records[0].Kind == configlog.CalendarKind
 		if differs && !x.bringsCalendarTo(district) && !district.IsBehind(std.StandardOwner, std.Now) {
-			x.refuse("edition «%s» is in force with other contents; give the changed calendar a new «edition»", after.Edition)
+			x.refuse("a different calendar is already in force as edition «%s»; set a new value for the key «edition» in the changed calendar", after.Edition)
 		}
 	}
 	return nil

@@ -35,7 +35,7 @@ type Approval struct {
 
 // Effects returns a text for display that explains what will happen once the restored database is approved.
 func (a Approval) Effects() i18n.Text {
-	return i18n.T("After the approval, tokens work, and notifications and webhooks are sent. The server again keeps the newest 14 of its own nightly backups, and deletes no other backup. Messages that tell applicants the status of their case: %d.", a.Messages)
+	return i18n.T("After the approval, API tokens work again, and notifications and webhook events are sent. The server resumes deleting its own nightly backups except the newest 14; it deletes no other backup. Number of messages that will tell applicants the status of their case: %d.", a.Messages)
 }
 
 // Precautions returns a checklist for display, which tells an administrator what to do before approving a restored
@@ -45,9 +45,9 @@ func (Approval) Precautions() []i18n.Text {
 		i18n.T("Approve only the one database that is in use, never a copy for testing."),
 		i18n.T("Before you approve, repeat any security changes that the database has lost: revoke tokens, reset passwords and remove officers from their posts again."),
 		i18n.T("If officers were excluded from confidential cases and that change was lost, exclude them again at once, because they can now read those cases."),
-		i18n.T("Repeat any lost changes to webhooks, because their old addresses and secrets are back. If you add a webhook again, its receiver must fetch its cases again."),
+		i18n.T("Repeat any lost changes to webhooks, because the restore brought back their old addresses and secrets. If you add a webhook again, the program that receives its events must fetch the cases again."),
 		i18n.T("Repeat the lost actions on cases, including reopenings. Otherwise an applicant may be notified again of a result that was withdrawn."),
-		i18n.T("Stop the payment program from making refunds until the cashier has entered the lost payments again. Until then, motcua may refuse a payment even though the fee was paid only once."),
+		i18n.T("Stop the payment program from making refunds until the cashier has re-entered the payments that the restore lost. Until then, motcua may refuse a valid payment, which must not be refunded."),
 		i18n.T("After the approval, enter the lost applications again with their original time of receipt. A head must also excuse the resulting delay in each case; otherwise the delay is charged to the officers."),
 		i18n.T("If the restore reported missing attachments, bring them back first, or applicants will be told to download files that are not there."),
 	}
@@ -233,5 +233,5 @@ func (c *call) recordApproval(ctx context.Context, seen *configlog.State, by str
 
 func errApprovalIsStale() error {
 	return errs.New(errs.ErrConflict, "the details of the restore or failover have changed since you reviewed them").
-		WithHint("review them again before you approve")
+		WithHint("review the details of the restore or failover again before you approve the database")
 }

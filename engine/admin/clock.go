@@ -98,7 +98,7 @@ func (c *call) checkStated(ctx context.Context, untrusted *view.UntrustedClock, 
 
 	format := func(t time.Time) string { return view.FormatTime(t, untrusted.Zone) }
 	if stated.Sub(untrusted.Seen).Abs() >= clock.MaxJump {
-		return errs.New(errs.ErrInvalid, "the system clock shows %s, not %s; if the clock is wrong, correct it", format(untrusted.Seen), format(stated))
+		return errs.New(errs.ErrInvalid, "the system clock shows %s, but you entered %s; correct whichever is wrong", format(untrusted.Seen), format(stated))
 	}
 
 	districts, err := c.Store.Districts(ctx)

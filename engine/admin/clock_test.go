@@ -188,7 +188,7 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 		}
 		history, err := admin.For(c.Client).DistrictHistory(t.Context())
 		Must(t, err)
-		if last := history.Changes[len(history.Changes)-1]; !strings.HasPrefix(last.Message, "system clock confirmed after a gap from 02/03/2026") || last.By == "" {
+		if last := history.Changes[len(history.Changes)-1]; !strings.HasPrefix(last.Message, "the server's clock jumped from 02/03/2026") || last.By == "" {
 			t.Errorf("the register ends with %+v", last)
 		}
 		if audit, err := audit.Replay(t.Context(), m.store, audit.Options{}); err != nil || !audit.OK {

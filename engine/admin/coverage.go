@@ -280,7 +280,7 @@ func (s *survey) compareCalendars(ctx context.Context, standard *calendar.Calend
 				add("hours", i18n.T("Other office hours"))
 			}
 		case occasion.IsZero():
-			add(date.String(), i18n.T("%s: does not observe “%v”", day, standardOccasions[date]))
+			add(date.String(), i18n.T("%s: does not follow “%v” in the province's calendar", day, standardOccasions[date]))
 		default:
 			add(date.String(), i18n.T("%s: “%v”", day, occasion))
 		}
@@ -331,7 +331,7 @@ func (s *survey) addBehind(district string) {
 }
 
 func (s *survey) addUnreachable(district string) {
-	s.add(district, ExceptionBehind, "unreachable", i18n.T("Cannot be compared, because its data or its province’s cannot be read"))
+	s.add(district, ExceptionBehind, "unreachable", i18n.T("Cannot be compared with the province's standard, because the district's or the province's data cannot be read"))
 }
 
 // add records one way in which a district differs from its province's configuration. The kind, subject and title

@@ -55,7 +55,7 @@ func TestApplicantOfBundledProcedureGetsResultOrRefusalOfEveryPart(t *testing.T)
 	v.act("alice", v.child("residence"), "record_result", nil)
 	v.act("alice", v.child("identity"), "record_refusal", input{"reason": marker})
 	v.want("before the hand-over", v.seen().Message, "You can download what has been issued so far. "+
-		"That may not be the whole answer, so please look again until the case is closed.")
+		"The office may add more files, so please check this page again until the case is closed.")
 	v.want("the title of the part's result", v.seen().Papers[2].Title, "Signed result of the birth registration")
 
 	v.office("give_result", input{

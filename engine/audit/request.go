@@ -59,7 +59,7 @@ func (c Client) Request(ctx context.Context) (AuditJob, error) {
 	}
 	// Without the plugin, this engine would never run the job.
 	if !call.Hooks.RunsAudits() {
-		return AuditJob{}, errs.New(errs.ErrInvalid, "this server runs no audits in the background")
+		return AuditJob{}, errs.New(errs.ErrInvalid, "this server is not set up to run audits in the background")
 	}
 
 	queued, found, err := readJob(ctx, call.Districts, kv.AuditQueue, scope)

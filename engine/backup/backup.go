@@ -276,7 +276,7 @@ func logsToCopy(ctx context.Context, host *core.Engine, district string) ([]stri
 // known. It returns nil if err is nil.
 func copyError(err error) error {
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
-		refusal := errs.New(errs.ErrInvalid, "the database already contains data of «%s», and was not changed", occupied.District)
+		refusal := errs.New(errs.ErrInvalid, "nothing was written, because the database already contains data of the district «%s»", occupied.District)
 		// The existing district is not in the backup, so the operator can still add a district from the backup by
 		// naming it.
 		if occupied.IsOther {

@@ -515,7 +515,7 @@ func (c *Calendar) countBack(unit Unit, n, due int64) (int64, error) {
 		}
 		return c.latestWithOpenTime(openTime), nil
 	default:
-		return 0, inputError("«same day» cannot specify how long before the due date a warning is sent")
+		return 0, inputError("the time between a warning and the due date cannot be «same day»; give a length of time, such as «1 working day»")
 	}
 }
 

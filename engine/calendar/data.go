@@ -384,7 +384,7 @@ func checkData(d *Data) error {
 func checkSessions(list []Sessions) error {
 	for _, s := range list {
 		if s.Days == 0 {
-			return inputError("the office hours name no day of the week")
+			return inputError("the office hours do not say on which days of the week they apply")
 		}
 		if err := checkHours(s.Hours); err != nil {
 			return err

@@ -191,7 +191,7 @@ func checkChanges(d *Data) error {
 
 		isTooSoon := i > 0 && change.At.Sub(d.Changes[i-1].At) < 48*time.Hour
 		if !change.Offset.isUnderOneDay() || isTooSoon {
-			return inputError("clock change %d is invalid or out of order", i+1)
+			return inputError("daylight saving change number %d has an invalid UTC offset, or is not at least 48 hours after the previous change", i+1)
 		}
 	}
 	return nil

@@ -203,9 +203,9 @@ func (d *env) termFields(given *journal.Ruling, now time.Time) []Field {
 var (
 	labelFrom   = i18n.T("Start of the period")
 	labelTo     = i18n.T("End of the period")
-	labelHeldBy = i18n.T("Only the time of this officer")
+	labelHeldBy = i18n.T("Limit to this officer's time")
 	labelCharge = i18n.T("Unit to charge the time to")
-	labelRevoke = i18n.T("Entry of the ruling to revoke")
+	labelRevoke = i18n.T("Entry number of the ruling to revoke")
 
 	textHigherHeadOnly = i18n.T("only the head of a higher unit may excuse or charge a unit's time, and a substitute may not do so")
 	textEmptyPeriod    = i18n.T("the period must end after it starts")

@@ -512,7 +512,7 @@ func textDeskActsFor(office i18n.Text) i18n.Text {
 }
 
 func textDateNotLater(than string) i18n.Text {
-	return i18n.T("the date must be later than %s", than)
+	return i18n.T("the request's due date must be later than %s", than)
 }
 
 func textCannotRecall(office i18n.Text) i18n.Text {

@@ -311,7 +311,7 @@ func (d *decider) admit(e *journal.Entry) error {
 var (
 	labelAdmitted = i18n.T("Officer to grant access to")
 
-	textMayNotAdmit   = i18n.T("only an officer who has access to this confidential case may grant access to others. If all those officers have left or are on leave, ask an auditor. The auditor must have been appointed before the case was opened, or belong to another district")
+	textMayNotAdmit   = i18n.T("only an officer with access to this confidential case may grant access to others; if all such officers have left or are on leave, ask an auditor who was appointed before the case was opened, or an auditor from another district")
 	textNobodyToAdmit = i18n.T("every officer who has a role in handling cases already has access to this case, or is excluded from it")
 	textBadAdmitted   = i18n.T("choose another officer who has a role in handling cases, has no access to this case yet, and is not excluded from it")
 )

@@ -595,7 +595,7 @@ var (
 	textReceiptOfSuccessor = i18n.T("the time of receipt of a transferred case cannot be changed: its time here counts from its arrival, and its original time of receipt is already recorded")
 	textReceiptOfChild     = i18n.T("a child case's time counts from when its parent case requested it; if needed, correct the time of receipt in the parent case")
 	textNeverRan           = i18n.T("the district has never used that version of the procedure")
-	textOnlyHeadDeclines   = i18n.T("only the head can decline this correction of the time of receipt, because the case already uses the procedure version that applied at the earlier time, and cannot migrate to another version")
+	textOnlyHeadDeclines   = i18n.T("only the head can decline this correction: the case already uses the procedure version that applied at the corrected time of receipt, and cannot migrate to another version")
 )
 
 func textOtherVersionThen(version int, why i18n.Text) i18n.Text {

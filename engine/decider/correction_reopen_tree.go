@@ -206,9 +206,9 @@ func (d *decider) parentReopened(now time.Time) error {
 
 var (
 	textReopenParent      = i18n.T("the case was closed together with its parent case; ask for the parent case to be reopened, which reopens this case too")
-	textRecalculatedSince = i18n.T("the case cannot return to that step, because its time limits or procedure version have changed since it left the step; decline this request")
+	textRecalculatedSince = i18n.T("the case cannot return to the earlier step, because the case's time limits or procedure version have changed since it left that step; decline the request to reopen the case")
 )
 
 func textReturnTooLate(until string) i18n.Text {
-	return i18n.T("this request has expired: it was valid for ten working days, until %s; decline it", until)
+	return i18n.T("the request to reopen the case was valid for ten working days, and expired at %s; decline the request", until)
 }

@@ -120,7 +120,7 @@ func (d *env) pastObstacle(to *procedure.Machine) i18n.Text {
 	if to.LeadsTo(d.c.State, wasMade) {
 		return i18n.Text{}
 	}
-	return i18n.T("the new version requires a step before «%s», and the case has not been through that required step", d.m.State(d.c.State).Title)
+	return i18n.T("the case is at the step «%s», but has not been through an earlier step that the new version requires", d.m.State(d.c.State).Title)
 }
 
 // futureObstacle returns why the case's remaining steps prevent migration to a new procedure version, or the zero Text.
@@ -374,7 +374,7 @@ func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 			return i18n.T("in the new version, the time limit «%s» is removed, or starts, pauses or stops at different steps", was.Title)
 		}
 		if is.IsPeriod != was.IsPeriod { // this would hide or create lateness
-			return i18n.T("«%s» makes the case late when it expires in one of the two versions, but not in the other", was.Title)
+			return i18n.T("missing the time limit «%s» makes a case late in only one of the two versions, so migrating could hide or create lateness", was.Title)
 		}
 	}
 
@@ -383,7 +383,7 @@ func (d *env) timerObstacle(to *procedure.Machine) i18n.Text {
 	// accepted, and applies to the case only if its start is still ahead.
 	for _, timer := range to.Timers {
 		if timer.IsPeriod && d.m.Timer(timer.Name) == nil && d.hasPassedStartOf(timer) {
-			return i18n.T("the new version adds the period «%s», but the case has already passed the point where that period starts", timer.Title)
+			return i18n.T("the new version adds the time limit «%s», but the case has already passed the point where that limit starts", timer.Title)
 		}
 	}
 	return i18n.Text{}
@@ -484,7 +484,7 @@ func (d *env) timerTitle(name string) i18n.Text {
 
 var (
 	textNotOpen         = i18n.T("the case is not open")
-	textOtherVersion    = i18n.T("the case uses a different version of the procedure")
+	textOtherVersion    = i18n.T("the case does not use the procedure version that this migration starts from")
 	textNoAdministrator = i18n.T("only an administrator of the district may migrate a case")
 	textOtherReaders    = i18n.T("the new version would change who may read the case")
 	textIsSuspended     = i18n.T("the case is suspended")
@@ -497,7 +497,7 @@ func textNotInForce(version int) i18n.Text {
 }
 
 func textOtherKindOfLimit(title i18n.Text) i18n.Text {
-	return i18n.T("in the new version, the time limit «%s» is of a different kind, so its due date cannot be recalculated", title)
+	return i18n.T("the new version expresses the time limit «%s» differently (for example, in another unit of time), so its due date cannot be recalculated", title)
 }
 
 func textNewDuePassed(title i18n.Text) i18n.Text {

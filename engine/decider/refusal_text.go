@@ -48,15 +48,15 @@ var (
 	textPending        = i18n.T("another correction is waiting to be confirmed; have it confirmed or withdraw it first")
 	textNoHead         = i18n.T("a head must confirm this correction, but neither the assigned unit nor any unit above it has a head; name a head in the district file")
 	textNoOtherHead    = i18n.T("this correction must be confirmed by a head who did not ask for the opinion, but neither the assigned unit nor any unit above it has such a head; name one in the district file")
-	textOriginalVoided = i18n.T("this case was reported as a duplicate of a case that has since been voided; decline the request to void this case, so that the applicant still has one")
-	textStatedAhead    = i18n.T("the stated time must be in the past")
+	textOriginalVoided = i18n.T("this case was reported as a duplicate of another case, but that other case has since been voided; decline the request to void this case, or the applicant will have no case left")
+	textStatedAhead    = i18n.T("the date and time that you enter must be in the past")
 	textVoided         = i18n.T("the case was voided; open a follow-up case if needed")
 	textNameWhat       = i18n.T("enter the corrected value, or attach the corrected document")
 	textUnwitnessed    = i18n.T("this action needs a second person, who must sign in personally; this service may not act for that person")
 	textOtherTask      = i18n.T("this service is not allowed to do the task of this step")
 	textWaitShrinks    = i18n.T("the time given to the applicant cannot be shortened")
-	textPromiseOver    = i18n.T("the date in the apology has passed or no longer applies, so it cannot be corrected; add a note instead")
-	textPromiseEarly   = i18n.T("the date in the apology cannot be corrected to one before the due date")
+	textPromiseOver    = i18n.T("the new date promised in the apology to the applicant has passed or no longer applies, so it cannot be corrected; add a note instead")
+	textPromiseEarly   = i18n.T("the new date promised in the apology to the applicant cannot be earlier than the case's due date")
 	textVoidTooLate    = i18n.T("the case has a result or has ended, so it cannot be voided")
 	textVoidChild      = i18n.T("a child case cannot be voided by itself; void its parent if needed")
 )
@@ -114,7 +114,7 @@ func textStale(c *casefile.Case) i18n.Text {
 }
 
 func textDisabled(event string) i18n.Text {
-	return i18n.T("the action «%s» is disabled in this application", journal.BuiltinTitle(event))
+	return i18n.T("the action «%s» is disabled in this program", journal.BuiltinTitle(event))
 }
 
 func textAutomatic(trans *procedure.Transition) i18n.Text {
@@ -169,7 +169,7 @@ func textSeparation(m *procedure.Machine, earlier casefile.Action) casefile.Reas
 	}
 
 	return func(nameOf func(string) string) i18n.Text {
-		return i18n.T("%s did «%s» in this case, so someone else must take this action", nameOf(earlier.Person), title)
+		return i18n.T("%s took the action «%s» earlier in this case, so someone else must take this action", nameOf(earlier.Person), title)
 	}
 }
 
@@ -270,27 +270,27 @@ func textBadAmount(timer i18n.Text, allowed *procedure.Extension) i18n.Text {
 	if allowed == nil {
 		return i18n.T("this action does not extend the time limit «%s»", timer)
 	}
-	return i18n.T("«%s» may be extended by at most %s", timer, allowed.Limit.Text())
+	return i18n.T("the time limit «%s» may be extended by at most %s", timer, allowed.Limit.Text())
 }
 
 func textBadDate(timer i18n.Text, x *procedure.Extension, asked, nearest calendar.Date) i18n.Text {
-	return i18n.T("«%s» cannot be extended to %s; the nearest possible date is %s (at most %s may be added)", timer, asked, nearest, x.Limit.Text())
+	return i18n.T("the time limit «%s» cannot be extended to %s; the nearest possible date is %s (at most %s may be added)", timer, asked, nearest, x.Limit.Text())
 }
 
 func textNoExtension(timer i18n.Text) i18n.Text {
-	return i18n.T("«%s» is not running, or has no extension to correct", timer)
+	return i18n.T("the time limit «%s» is not running, or has no extension to correct", timer)
 }
 
 func textExtensionOutdated(timer i18n.Text) i18n.Text {
-	return i18n.T("«%s» has stopped or was extended again since this correction was requested", timer)
+	return i18n.T("the time limit «%s» has stopped or was extended again since this correction was requested", timer)
 }
 
 func textExtensionTooLate(timer i18n.Text) i18n.Text {
-	return i18n.T("«%s» has already run out, so a correction cannot lengthen its extension", timer)
+	return i18n.T("the time limit «%s» has already run out, so a correction cannot lengthen its extension", timer)
 }
 
 func textNoDueToExtend(timer i18n.Text) i18n.Text {
-	return i18n.T("«%s» has no due date, because it is paused or ends after the calendar's last day; give a length of time instead of a date", timer)
+	return i18n.T("the time limit «%s» has no due date, because it is paused or ends after the calendar's last day; give a length of time instead of a date", timer)
 }
 
 func textTimerInactive(timer i18n.Text) i18n.Text {

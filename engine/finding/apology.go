@@ -24,10 +24,10 @@ type missingApology struct{}
 
 // The sentences that explain a finding of missingApology; see Finding.Condition.
 var (
-	apologyOmitted     = i18n.T("«{timer}» ran out on {to} without an apology or a new date, which {holder} had to send by {from}")
-	apologyRepeated    = i18n.T("The applicant was promised a new date on {from}, and {holder} promised another on {to}; the law allows only one")
+	apologyOmitted     = i18n.T("The time limit «{timer}» ran out on {to}, and the applicant had no apology or new date; {holder} had to send them by {from}")
+	apologyRepeated    = i18n.T("On {from}, the applicant was promised a new date for the result; on {to}, {holder} promised yet another date, but the law allows only one new date")
 	apologyLate        = i18n.T("{holder} had to send an apology with a new date by {from}, but it was sent on {to}")
-	apologiesBySeveral = i18n.T("Between {from} and {to}, the applicant did not get what was due: a single, timely apology with a new date that was then kept; {holder} each had a part in that")
+	apologiesBySeveral = i18n.T("Between {from} and {to}, the applicant should have had one timely apology, with a new date that was then met; this did not happen, and {holder} each had a part in that")
 )
 
 func (d missingApology) find(s *search) {

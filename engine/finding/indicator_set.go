@@ -170,7 +170,7 @@ func (c *checker) buildIndicator(ind *indicator.Indicator) any {
 		return c.buildReading(ind, path)
 	}
 	if ind.Detector == "" {
-		c.addError(path, "specify a detector (what to look for) or a reading (what to count)")
+		c.addError(path, "the indicator needs either the key «detector» (the pattern to look for) or the key «reading» (the statistic to compute)")
 		return nil
 	}
 
@@ -192,9 +192,9 @@ func (c *checker) checkMeasures(path string, ids []string) {
 		i := slices.IndexFunc(c.data.Manifestations, func(m indicator.Manifestation) bool { return m.ID == id })
 		switch {
 		case i < 0:
-			c.addError(path, "there is no manifestation «%s»; declare it under manifestations", id)
+			c.addError(path, "«%s» is not a declared kind of misconduct; declare it under the key «manifestations»", id)
 		case c.data.Manifestations[i].Measured == indicator.Never:
-			c.addError(path, "«%s» is declared as never measurable, so an indicator cannot refer to it; change its «measured» key, or remove it from this indicator", id)
+			c.addError(path, "the kind of misconduct «%s» is declared as never measurable, so an indicator cannot refer to it; change its «measured» key, or remove it from this indicator", id)
 		}
 	}
 }
@@ -203,14 +203,14 @@ func (c *checker) checkMeasures(path string, ids []string) {
 // pattern, and returns its implementation. It records any errors under path, and returns nil if the reading is unknown.
 func (c *checker) buildReading(ind *indicator.Indicator, path string) any {
 	if ind.Detector != "" {
-		c.addError(path+".reading", "specify a detector or a reading, not both")
+		c.addError(path+".reading", "an indicator cannot have both the keys «detector» and «reading»; remove one")
 	}
 	if ind.Severity != "" {
-		c.addError(path+".severity", "an indicator with a «reading» only counts, and cannot have a severity; remove the severity")
+		c.addError(path+".severity", "an indicator with the key «reading» only computes a statistic, so it cannot have a severity; remove the severity")
 	}
 
 	if placeholderPattern.MatchString(ind.Message.String()) {
-		c.addError(path+".says", "the message of a reading cannot have placeholders «{…}»")
+		c.addError(path+".says", "an indicator with the key «reading» cannot have placeholders «{…}» in its message; remove them")
 	} else {
 		c.checkMessage(path+".says", ind.Message)
 	}

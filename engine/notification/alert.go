@@ -195,7 +195,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 			}
 		}
 		if !isDone && by != configlog.CommandLine {
-			return errs.New(errs.ErrUnavailable, "this officer still works in the district and must be notified first, but no notification can be sent at present").
+			return errs.New(errs.ErrUnavailable, "this change requires notifying the officer first, because the officer still works in the district, but no notification can be sent at present").
 				WithHint("try again later, or ask the server's operator")
 		}
 	}

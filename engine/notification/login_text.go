@@ -43,7 +43,7 @@ func (n loginNotification) notification(lang i18n.Lang) outbound.Notification {
 			n.zone.FormatDate(n.from), n.zone.FormatDate(n.to), n.substitute)
 	case len(n.units) > 0:
 		subject = p.Tr("An administrator gave themselves more permissions")
-		detail = p.Tr("That administrator has a new role, or the powers of a head, in: %s. The history of changes has the details.",
+		detail = p.Tr("An administrator now has a new role, or the powers of a head, in these units: %s. The district's history of changes has the details.",
 			strings.Join(n.units, "; "))
 	case n.login != "":
 		subject = p.Tr("Your login or e-mail address was changed")

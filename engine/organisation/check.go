@@ -67,7 +67,7 @@ func (c *checker) checkCode(code string) {
 func (c *checker) checkClasses(classes []string) {
 	for i, class := range classes {
 		if strings.Trim(class, "abcdefghijklmnopqrstuvwxyz0123456789_") != "" {
-			c.addError("classes."+strconv.Itoa(i), "the district's class «%s» may contain only lower-case letters, digits and _; write it as the procedures declare it", class)
+			c.addError("classes."+strconv.Itoa(i), "the district's class «%s» may contain only lower-case letters, digits and _; spell it as in the procedure files that use this class", class)
 		}
 	}
 }
@@ -198,7 +198,7 @@ func (c *checker) checkHeads(f *File) {
 		}
 
 		warned[root.ID] = true
-		c.addError("units."+root.ID, "unit «%s» has no head, so while the head of «%s» is away, nobody can assign the cases there; add a head", root.ID, unit.ID)
+		c.addError("units."+root.ID, "unit «%s» has no head, so when the head of its subunit «%s» is away, nobody can assign that subunit's cases; give the first unit a head", root.ID, unit.ID)
 		c.diagnostics[len(c.diagnostics)-1].Warning = true
 	}
 }

@@ -20,7 +20,7 @@ var (
 	wantHelp       = i18n.T("a text that says in words what the pattern allows").String()
 	wantShort      = i18n.T("a pattern of at most 400 characters").String()
 	wantPattern    = i18n.T("a regular expression in the syntax that Go and JavaScript share").String()
-	wantNoFiller   = i18n.T("office or parent, because an applicant never gives this field").String()
+	wantNoFiller   = i18n.T("«office» or «parent», because an applicant never fills in this field").String()
 	wantFileSize   = i18n.T("a size from 1 KB to 200 MB").String()
 )
 

@@ -31,7 +31,7 @@ func TestCompileReportsInvalidStates(t *testing.T) {
 		{
 			"a warning of words",
 			func(d *Definition) { d.stateDef("collect").WarnAt = []sla.Warning{{Percent: 50}} },
-			`C04 states.collect.warn_at [warn_at] [a due date to warn about; this state or timer has none]`,
+			`C04 states.collect.warn_at [warn_at] [the key warn_at only on a state or timer that has a due date]`,
 		},
 		{
 			"a class that is not declared",
@@ -59,12 +59,12 @@ func TestCompileReportsInvalidStates(t *testing.T) {
 		{
 			"a share of months",
 			func(d *Definition) { d.Timers[1].WarnAt = []sla.Warning{{Percent: 50}} },
-			`C04 timers.whole.warn_at [warn_at] [a percentage from 1% to 100%, and a time limit that does not use months, years, same day or until]`,
+			`C04 timers.whole.warn_at [warn_at] [a percentage from 1% to 100%, which works only if the time limit does not use «months», «years», «same day» or «until»]`,
 		},
 		{
 			"a share of 101 percent",
 			func(d *Definition) { d.Timers[0].WarnAt[0].Percent = 101 },
-			`C04 timers.legal.warn_at.1 [warn_at] [a percentage from 1% to 100%, and a time limit that does not use months, years, same day or until]`,
+			`C04 timers.legal.warn_at.1 [warn_at] [a percentage from 1% to 100%, which works only if the time limit does not use «months», «years», «same day» or «until»]`,
 		},
 		{"a warning of another kind", func(d *Definition) { d.Timers[0].WarnAt[1].Limit = lim("3 working days").Limit }, ""},
 		{"a warning that is no amount", func(d *Definition) { d.Timers[0].WarnAt[1].Limit = lim("same day").Limit },
@@ -103,11 +103,11 @@ C08 states.consult`},
 		}, `C14 states.draft.transitions.escalate`},
 		{"an opening that takes itself", func(d *Definition) { d.Open.After = &Trigger{Limit: lim("1 day")} }, `C14 open`},
 		{"an opening bounded by at_most", func(d *Definition) { d.Open.AtMost = 1 }, `C14 open`},
-		{"an opening by nobody", func(d *Definition) { d.Open.By = nil }, `C04 open.by [by] [a role, applicant or parent]`},
+		{"an opening by nobody", func(d *Definition) { d.Open.By = nil }, `C04 open.by [by] [the name of a role, «applicant» or «parent»]`},
 		{
 			"an opening by the holder",
 			func(d *Definition) { d.Open.By = []string{"one_stop", "holder"} },
-			`C04 open.by.2 [holder] [a role, applicant or parent]`,
+			`C04 open.by.2 [holder] [the name of a role, «applicant» or «parent»]`,
 		},
 		{"an opening that leads nowhere", func(d *Definition) { d.Open.To = "" }, `C04 open.to [to] [an opening transition that has the key by, and either to or choose]`},
 		{"an opening with a branch that stays", func(d *Definition) {

@@ -20,5 +20,5 @@ type UntrustedClock struct {
 // Caveat returns a warning for display that gives both times and says that nothing is being recorded. The text is a
 // clause to embed in a sentence, without a capital letter or a full stop.
 func (h UntrustedClock) Caveat() i18n.Text {
-	return i18n.T("the system clock shows %s, but the last trusted time is %s, so nothing is recorded for now", FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))
+	return i18n.T("the server's clock shows %s and may be wrong, because the last time known to be correct is %s; nothing is being recorded for now", FormatTime(h.Seen, h.Zone), FormatTime(h.Trusted, h.Zone))
 }

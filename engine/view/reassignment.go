@@ -31,9 +31,9 @@ func (r *Reassignment) Headline(lang i18n.Lang) string {
 	case len(r.Moved) == 0:
 		return i18n.T("None of the cases of %s can be reassigned to %s.", from, to).In(lang)
 	case r.DryRun:
-		return i18n.T("%s of %s will be reassigned to %s.", moved, from, to).In(lang)
+		return i18n.T("%s held by %s will be reassigned to %s.", moved, from, to).In(lang)
 	}
-	return i18n.T("Reassigned %s of %s to %s.", moved, from, to).In(lang)
+	return i18n.T("Reassigned %s from %s to %s.", moved, from, to).In(lang)
 }
 
 // Caveat returns a note in lang on what a reassignment does not change, to be shown with the result. The note always

@@ -38,7 +38,7 @@ func ParsePositions(text string) (map[string]int64, error) {
 		log, number, _ := strings.Cut(part, ":")
 		position, err := strconv.ParseInt(number, 10, 64)
 		if err != nil {
-			return nil, i18n.NewError("%q must be a district and a number of entries, such as phuong-a:120", part)
+			return nil, i18n.NewError("%q must be a district, a colon and a position in that district's log, such as phuong-a:120", part)
 		}
 		positions[log] = position
 	}

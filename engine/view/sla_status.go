@@ -96,7 +96,7 @@ func (c *Case) SLAStatus(cal *calendar.Calendar, now time.Time) SLAStatus {
 	}
 	if c.Result.Promised != nil {
 		date := cal.Zone().FormatDate(cal.DueDate(*c.Result.Promised))
-		status.Due = i18n.T("%s; promised for %s", cmp.Or(status.Due, i18n.T("No due date")), date)
+		status.Due = i18n.T("%s; now promised for %s", cmp.Or(status.Due, i18n.T("No due date")), date)
 	}
 
 	deadline := c.Deadline(now)

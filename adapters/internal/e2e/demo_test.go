@@ -126,7 +126,7 @@ func testDemoRoles(t *testing.T, site string) {
 		{"A case between two offices", "Đỗ Đức Sơn", "cases", "Lê Văn Bình"},
 	} {
 		choose(role.button)
-		b.Expect("The clock is paused.", role.text)
+		b.Expect("Demo time is paused.", role.text)
 		page := b.Eval(`location.pathname.split("/")[1]`)
 		bar := b.Eval(`document.querySelector("header").textContent`)
 		if page != role.page || !strings.Contains(bar, role.officer) {

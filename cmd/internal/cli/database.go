@@ -200,7 +200,7 @@ func openError(db string, mode OpenMode, err error) error {
 		return incompatibleError(name, edition)
 	}
 	if external, ok := errors.AsType[*store.ExternalCasesError](err); ok {
-		return BadInput("%q was not upgraded, because it holds copies of cases from an external system, which this version no longer stores (cases: %d, lists: %d). The upgrade removes these copies permanently, with their personal data; journals, configuration logs and checkpoints are kept. Keep a backup made with motcua 0.4.0 if you need them, and confirm with motcua migrate --remove-external-cases",
+		return BadInput("%q was not upgraded, because it holds copies of cases from an external system (cases: %d, lists: %d), and this version no longer stores such copies. Upgrading deletes the copies and their personal data permanently, but keeps journals, configuration logs and checkpoints. If you need the copies, first make a backup with motcua 0.4.0. To upgrade, run motcua migrate --remove-external-cases",
 			name, external.Cases, external.Lists)
 	}
 

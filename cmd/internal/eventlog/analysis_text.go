@@ -66,7 +66,7 @@ func (t *figuresPrinter) log() {
 	if due := figures.Due; due != nil {
 		lateShare := t.Percent(int64(due.Late), int64(due.Cases))
 		t.Line("%s (%s): %s %s %d (%s)", t.Tr("Late"),
-			due.Attribute, t.Printer.Cases(due.Cases), t.Tr("with a due date, late:"), due.Late, lateShare)
+			due.Attribute, t.Printer.Cases(due.Cases), t.Tr("with a due date, of which late:"), due.Late, lateShare)
 	}
 }
 
@@ -86,12 +86,12 @@ func (t *figuresPrinter) caveats() {
 		t.Line("  %s %s; %s", t.Tr("dates are read as"), figures.Dates, t.Tr("change this with --time-format"))
 	}
 	if figures.Times.Local { // some time had no offset, so its zone was assumed
-		t.Line("  %s", t.Tr("times without an offset are read in the calendar's zone, %s (change this with --calendar, or offset in --map)", t.Assumed))
+		t.Line("  %s", t.Tr("times without a UTC offset are read in the calendar's time zone, %s (to change it, use --calendar, or set offset in the --map file)", t.Assumed))
 	}
 
 	note(figures.Orphans, "events outside any case, not counted")
 	note(figures.LeftOut, "events with other lifecycle transitions, not counted")
-	note(figures.OutsideCalendar, "events outside the calendar's years, with unknown working time (choose another --calendar)")
+	note(figures.OutsideCalendar, "events in years that the calendar does not cover, so their working time is unknown (choose another --calendar)")
 
 	if figures.Ties > 0 {
 		t.Line("  %s: %d (%s); %s", t.Tr("events with the same time as the previous one"), figures.Ties,
@@ -199,7 +199,7 @@ func (t *figuresPrinter) perspective(heading string, stats *Perspective) {
 	printTop(t, stats.PingPongPairs, func(pair PingPongPair) {
 		t.Line("  %6d  %s ⇄ %s", pair.Count, t.name(pair.A), t.name(pair.B))
 	})
-	t.histogram(t.Tr("longest A,B,A,B run per case, in visits"), stats.Longest)
+	t.histogram(t.Tr("longest ping-pong (A-B-A-B) in each case, counted in visits to a unit"), stats.Longest)
 
 	t.Line("  %s: %d", t.Tr("Handovers by pair of units (from → to)"), len(stats.Pairs))
 	printTop(t, stats.Pairs, func(pair HandoverPair) {

@@ -359,7 +359,7 @@ func (s *csvReader) column(name string) int {
 }
 
 func (s *csvReader) errNoColumn(name, flag string) *Error {
-	return newError("there is no column %q; specify %s; the log has: %s", name, flag, strings.Join(s.Keys(), ", "))
+	return newError("there is no column %q; name the right column with %s; the log has these columns: %s", name, flag, strings.Join(s.Keys(), ", "))
 }
 
 // assemble fills s.trace with one case and its events from the buffered rows. The index parameter is the case's

@@ -149,7 +149,7 @@ func (g *gunzip) Read(p []byte) (int, error) {
 	n, err := g.z.Read(p)
 	g.out += int64(n)
 	if g.out > ratioThreshold && g.out/g.ratio > g.packed.n {
-		return 0, newError("the file expands more than %d times after %d compressed bytes: it may be a decompression bomb", g.ratio, g.packed.n)
+		return 0, newError("the file may be a decompression bomb: it expands to more than %d times its compressed size in the first %d bytes", g.ratio, g.packed.n)
 	}
 	switch {
 	case err == nil || errors.Is(err, io.EOF):

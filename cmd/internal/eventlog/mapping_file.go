@@ -204,7 +204,7 @@ func (r *mappingReader) root(node ast.Node) {
 		}
 		hasVersion = true
 		if r.scalar(value, key) != "1" {
-			r.addError(key, "the version in «mapping» must be 1")
+			r.addError(key, "the key «mapping» gives the format version, and must be 1")
 		}
 	})
 

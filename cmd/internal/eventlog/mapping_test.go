@@ -56,7 +56,7 @@ func TestParseMappingRejectsInvalidFiles(t *testing.T) {
 		{"", "expected exactly one YAML document"},
 		{"- a\n", "expected «key: value» pairs"},
 		{"a: [\n", "cannot be read"},
-		{"mapping: 2\n", "m.yaml:1:1 mapping: the version in «mapping» must be 1"},
+		{"mapping: 2\n", "m.yaml:1:1 mapping: the key «mapping» gives the format version, and must be 1"},
 		{"calendar: weekdays\n", "m.yaml:1:1 «mapping: 1» is missing"},
 		{head + "activities: {}\n", "m.yaml:2:1 activities: unknown key in the mapping file"},
 		{head + "attributes: {officers: x}\n", "m.yaml:2:14 attributes.officers: unknown key"},

@@ -88,7 +88,7 @@ func TestExpiringTokenRaisesAlertInLogMetricsAndPage(t *testing.T) {
 	var log serverLog
 	s, err := server.New(ctx, server.Settings{}, server.Backend{Engine: eng}, slog.New(slog.NewJSONHandler(&log, nil)))
 	must(t, err)
-	cause := "The token " + token.ID + " of «an» is valid only until 31/05/2026 09:00."
+	cause := "The token " + token.ID + " of «an», is valid only until 31/05/2026 09:00."
 	wantShownTo := func(when string, want ...string) {
 		t.Helper()
 		var got []string

@@ -133,7 +133,7 @@ func FindRescued(folder, db string) (newest Rescued, isFound bool) {
 // They say to copy the file rather than rename it, because SQLite destroys a database that it opens next to another
 // database's -wal file.
 func (r Rescued) Advice(db string) i18n.Text {
-	return i18n.T("The server saved the data as %[1]q at %[3]s. Unless you have a later backup, move what is left of %[2]q (also its -wal and -shm files) to another folder, and then copy %[1]q to %[2]q. Delete the rescued file after the next backup.", r.File, db, r.At.Format("15:04 02/01/2006"))
+	return i18n.T("At %[3]s, the server saved a rescue copy of the data as %[1]q. Unless you have a later backup, restore the rescue copy: move what is left of %[2]q, with its -wal and -shm files, to another folder, and then copy %[1]q to %[2]q. Delete the rescue copy after the next backup.", r.File, db, r.At.Format("15:04 02/01/2006"))
 }
 
 // CheckNotSetUpAnew detects a database that was set up from scratch in place of a lost one, and would therefore issue

@@ -127,6 +127,6 @@ func acmeAlerts(cache autocert.Cache, host string) func(context.Context) ([]admi
 // one month before a restart would do so, so that the operator can plan the change.
 func (a *authority) alerts(context.Context) ([]adminview.Alert, error) {
 	replaceableFrom := a.root.NotAfter.Add(-leafLifetime) // from this time on, openAuthority creates a new root
-	remedy := i18n.T("On a quiet day, ask the operator to delete the folder of --certificates and restart the server. Each computer that uses motcua must then install the new certificate from /trust.")
+	remedy := i18n.T("Ask the operator to choose a quiet day, delete the folder that --certificates names, and restart the server. Then install the new certificate from the server's /trust page on each computer that uses motcua.")
 	return certificateAlert(a.root.NotAfter, replaceableFrom.AddDate(0, -1, 0), remedy), nil
 }

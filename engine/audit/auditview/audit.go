@@ -195,7 +195,7 @@ func (v Audit) Accept(codes ...string) (_ Audit, unknown []string) {
 func (l *Loss) Text() i18n.Text {
 	at := view.FormatTime(l.At, l.Zone)
 	districts := strings.Join(l.Districts, ", ")
-	return i18n.T("the restore of %s lost checkpointed history of %s (journal entries: %d; configuration log records: %d)",
+	return i18n.T("the restore at %s lost history that checkpoints had covered in the districts %s (journal entries lost: %d; configuration log records lost: %d)",
 		at, districts, l.Entries, l.Records)
 }
 
@@ -428,7 +428,7 @@ func (v Audit) Assurance() (proved, caveats i18n.Text) {
 	}
 
 	if v.InUse {
-		caveats = i18n.T("%v The database was in use, so the audit did not look for stray rows; to check for them, audit a copy.", caveats)
+		caveats = i18n.T("%v The database was in use, so the audit did not check for extra database rows that the history does not account for; to include that check, audit a copy of the database.", caveats)
 	}
 	return proved, caveats
 }
@@ -477,14 +477,14 @@ func (c *CheckpointCover) caveats() i18n.Text {
 
 	if c.Unchecked > 0 {
 		entries := i18n.T("short::%d {entry|entries}", c.Unchecked)
-		parts = append(parts, i18n.T(" The restore invalidated the checkpoints that covered %s from before the restore, so a rewrite of that part of the history cannot be ruled out.", entries))
+		parts = append(parts, i18n.T(" Because of the restore, %s from before the restore can no longer be checked against checkpoints, so a rewrite of that part of the history cannot be ruled out.", entries))
 	}
 	if len(c.Uncheckpointed) > 0 {
 		uncheckpointed := strings.Join(c.Uncheckpointed, ", ")
 		parts = append(parts, i18n.T(" There are no checkpoints for %s, so a rewritten history cannot be ruled out there.", uncheckpointed))
 	}
 	if c.Undated {
-		parts = append(parts, i18n.T(" The clock is virtual, so back-dating cannot be ruled out."))
+		parts = append(parts, i18n.T(" The database uses a virtual clock instead of real time, so back-dating cannot be ruled out."))
 	}
 
 	return i18n.Join(parts, "")

@@ -14,7 +14,7 @@ func TestAuditVerdictListsOnlyDataLossesNotYetAccepted(t *testing.T) {
 		{Code: "3", Districts: []string{"west"}, Entries: 2},
 	}}
 	v, _ = v.Accept("2")
-	for text, want := range map[string]bool{"east (journal entries: 6;": true, "north": false, "west (journal entries: 2;": true} {
+	for text, want := range map[string]bool{"east (journal entries lost: 6;": true, "north": false, "west (journal entries lost: 2;": true} {
 		if strings.Contains(v.Verdict.EN, text) != want {
 			t.Errorf("%q is in the verdict: %t, want %t: %s", text, !want, want, v.Verdict.EN)
 		}

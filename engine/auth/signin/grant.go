@@ -147,7 +147,7 @@ func (a *Access) issueWith(
 		title := cmp.Or(roster.Title, i18n.Verbatim(district))
 		return "", grant{}, &errs.Error{
 			Kind:    errs.ErrNotFound,
-			Message: i18n.T("«%s» has no post in %s", issued.Officer, title),
+			Message: i18n.T("the officer «%s» has no post in %s", issued.Officer, title),
 			Noun:    errs.NounOfficer,
 		}
 	}

@@ -331,7 +331,7 @@ func errBadCredentials() error {
 	return &errs.Error{
 		Kind:    errs.ErrUnauthenticated,
 		Message: i18n.T("the login, password or code is wrong"),
-		Hint:    i18n.T("after a few wrong codes, the wait before the next attempt grows longer each time"),
+		Hint:    i18n.T("after a few wrong authenticator codes, you must wait before you try again, and each further wrong code makes the wait longer"),
 	}
 }
 
@@ -567,7 +567,7 @@ func (a *Access) ChangePassword(ctx context.Context, who view.Identity, in Crede
 	if errors.Is(err, errs.ErrUnauthenticated) {
 		return &errs.Error{
 			Kind:    errs.ErrInvalid,
-			Message: i18n.T("the current password or the code is wrong"),
+			Message: i18n.T("the current password or the verification code is wrong"),
 		}
 	}
 	if err != nil {

@@ -31,7 +31,7 @@ func (c *Client) newProvinceToken(
 			WithHint("ask the server's operator")
 	}
 	if !isOnlyForApplicants(&service) {
-		return authview.Token{}, errs.New(errs.ErrInvalid, "a token for a whole province can act only for applicants")
+		return authview.Token{}, errs.New(errs.ErrInvalid, "a token for a whole province can only let a service act on behalf of applicants")
 	}
 
 	members, err := c.access.districtsOfProvince(ctx, service.Province)

@@ -117,7 +117,7 @@ func checkService(ctx context.Context, client *engine.Client, service *view.Serv
 	case len(service.Procedures) == 0 && !isOnlyForApplicants(service):
 		return invalid("name the procedures whose cases the service may access")
 	case !service.ForOfficers && !service.ForApplicants && len(service.Tasks) == 0:
-		return invalid("specify whom the service acts for, or which tasks it does")
+		return invalid("specify whether the service acts for officers or for applicants, or name the tasks that it does")
 	}
 	// Read the calendar only to detect an unknown district. Looking up the procedures would not detect that, because
 	// all districts share one catalogue.

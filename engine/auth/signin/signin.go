@@ -67,7 +67,7 @@ type Access struct {
 // in config is negative.
 func New(e *engine.Engine, config Config) (*Access, error) {
 	if config.Session < 0 || config.Idle < 0 {
-		return nil, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("Session and Idle cannot be negative")}
+		return nil, &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("Config.Session and Config.Idle cannot be negative")}
 	}
 	config.Session = cmp.Or(config.Session, DefaultSession)
 	config.Idle = cmp.Or(config.Idle, DefaultIdle)

@@ -202,7 +202,7 @@ func (a *Breakdown) whoMayRuleOn(party Party) i18n.Text {
 	unit := org.UnitAt(party.Unit, a.history.Until)
 	switch {
 	case unit == nil:
-		return i18n.T("only the highest head may decide who is charged for the time of an outside body or of another district")
+		return i18n.T("only the head of a top-level unit may decide who is charged for the time used by an outside body or by another district")
 	case unit.Parent == "":
 		return i18n.T("this period is part of the time used by «%s», so only that unit's head may decide who is charged for it", unit.Title)
 	}
@@ -220,5 +220,5 @@ func (a *Breakdown) whoMayRuleOn(party Party) i18n.Text {
 var (
 	textCoversNothing  = i18n.T("this period has no time to excuse or charge: the case was not open, was waiting, or was not held by the officer you named")
 	textRuleInRequest  = i18n.T("in that period the case was waiting for the answer to a request; excuse or charge the time in the child case that handles the request")
-	textReplacedUnread = i18n.T("the period begins in the voided case that this one replaces, whose journal cannot be read now")
+	textReplacedUnread = i18n.T("the period begins in the voided case that this case replaces, and the voided case's journal cannot be read now")
 )

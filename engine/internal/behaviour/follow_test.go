@@ -81,7 +81,7 @@ func TestAuditDetectsForgedPredecessorInOpening(t *testing.T) {
 	}
 	v, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	if err != nil || v.OK || v.FirstDiscrepancy.Case != o.Case ||
-		v.FirstDiscrepancy.English != "the previous case was not in the state that this entry records" {
+		v.FirstDiscrepancy.English != "what this entry records about the earlier case that it continues does not match that case" {
 		t.Errorf("audit.Replay finds %+v, %v; want a discrepancy in case %s about the state of the previous case", v.FirstDiscrepancy, err, o.Case)
 	}
 }

@@ -236,7 +236,7 @@ func TestDistrictFileMayBindRolesOfOlderProcedureVersion(t *testing.T) {
 		Must(t, err)
 		return l.Districts[0].Warnings
 	}
-	if w := load(); len(w) != 1 || !strings.Contains(w[0], "open cases of «permit» in «ward»: 1; they need the role «boss», which version 1 needs") {
+	if w := load(); len(w) != 1 || !strings.Contains(w[0], "open cases of «permit» in «ward»: 1); they need the role «boss», which version 1 needs") {
 		t.Fatalf("warnings of LoadDistricts = %q, want one that nobody has the role boss of version 1", w)
 	}
 	next = strings.NewReplacer("chi: [chief]", "chi: [chief, boss]", "  chief: [office]", "  chief: [office]\n  boss: [office]").Replace(next)

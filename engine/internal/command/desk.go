@@ -64,11 +64,11 @@ func (x executor) actAsOtherDesk(ctx context.Context, sub *submission, district 
 
 // Reasons for refusing a command from the front desk of another district.
 var (
-	onlyDeskOfProvince  = i18n.T("a desk can receive cases for another district only if both are in the same province; of that district's cases, the desk can act only on those that it received")
+	onlyDeskOfProvince  = i18n.T("a desk can receive cases for another district only within the same province, and can then act only on the cases that it received itself")
 	notConfidential     = i18n.T("a case of a confidential procedure can be received only in its own district")
 	notAnApplication    = i18n.T("this procedure is not an application that a desk receives, so it cannot be opened for another district")
 	noEarlierTime       = i18n.T("only the district that handles the case can record an earlier time of receipt; leave the time empty, and tell that district's desk when the applicant came")
-	onlyDeskTransitions = i18n.T("for another district, a desk can only open a case, or serve the applicant while the case is waiting for the applicant; for anything else, ask that district's own desk")
+	onlyDeskTransitions = i18n.T("on behalf of another district, a desk can only open a case, or take an action on a case that is waiting for the applicant; for anything else, ask that district's own desk")
 )
 
 // checkOtherDesk restricts commands from the front desk of another district, which may receive applications on this

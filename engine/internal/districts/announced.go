@@ -45,7 +45,7 @@ func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopt
 		moved = slices.DeleteFunc(moved, func(date calendar.Date) bool { return len(inForce.Hours(date)) > 0 })
 	}
 	if len(moved) > 0 {
-		message := i18n.T("these proposed days off become working days: %s; check them against the announcement",
+		message := i18n.T("this file turns these provisional days off into working days: %s; check them against the official announcement of holidays",
 			joinDates(moved))
 		file.warnings = append(file.warnings, file.Warning("announced", message))
 	}

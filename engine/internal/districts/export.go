@@ -56,7 +56,7 @@ func (svc *Service) checkBase(ctx context.Context, edited *organisation.File, op
 	title := svc.DistrictTitle(ctx, edited.District)
 	if current.Membership != nil && slices.Contains(opts.Alongside, current.Province) {
 		return errs.New(errs.ErrConflict,
-			"%v has changed since this file was exported, or its province's file in the same load changes it; first load the province's file alone, then export this file again and repeat your edits",
+			"this file may be out of date: %v has changed since the export, or is changed by the province's file that you are loading with it; load the province's file alone, then export this file again and repeat your edits",
 			title)
 	}
 	return errs.New(errs.ErrConflict,

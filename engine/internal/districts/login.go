@@ -93,7 +93,7 @@ func loginOwners(people map[string]organisation.Person) (map[string]string, erro
 			return nil, errLoginTaken(i18n.T("«%s» and «%s» have the same login «%s»", owner, id, login))
 		}
 		if other, isID := people[login]; isID && other.Login == "" { // the other officer signs in with their id
-			return nil, errLoginTaken(i18n.T("«%s» already signs in as «%s»", cmp.Or(other.Name, login), login))
+			return nil, errLoginTaken(i18n.T("the officer «%s» already uses the login «%s»", cmp.Or(other.Name, login), login))
 		}
 
 		if login != "" {

@@ -527,7 +527,7 @@ func (l *Loaded) warnOfNewConflicts(plan *Plan, conflicts, known []i18n.Text) {
 		return
 	}
 
-	outcome := i18n.T("the scheduled file will not overwrite the values that the earlier change set, but will still remove whatever it was going to remove")
+	outcome := i18n.T("the values set by the earlier change will stay, except where the scheduled file removes an item")
 	if plan.overrides(conflicts) {
 		outcome = i18n.T("from the scheduled date, the file's values apply")
 	}

@@ -44,10 +44,10 @@ func (o Override) BlocksRepeal() bool { return o.Starting.Version == 0 }
 // administrators also read it in the browser.
 func (o Override) Refusal() i18n.Text {
 	if o.BlocksRepeal() {
-		return i18n.T("«%[1]v» is withdrawn as of %[2]s in only some of these districts; put version %[3]d in force separately for those districts and for the others",
+		return i18n.T("the withdrawal of «%[1]v» on %[2]s applies to only some of the selected districts; put version %[3]d in force in two steps: in the districts with the withdrawal, and then in the rest",
 			o.Title, o.Day, o.Version)
 	}
-	return i18n.T("version %[1]d of «%[2]v» is scheduled for %[3]s, but would never start, because version %[4]d has a higher number. To keep both changes, first make your change in a copy of version %[1]d too, and put that copy in force from %[3]s with a number above %[4]d. Then put version %[4]d in force. If the scheduled change is no longer wanted, withdraw version %[1]d instead",
+	return i18n.T("version %[1]d of «%[2]v» is scheduled for %[3]s, but would never start, because version %[4]d has a higher number. If version %[1]d is no longer wanted, withdraw it. To keep the changes of both versions: (1) copy version %[1]d, and add the changes of version %[4]d to the copy; (2) give the copy a number above %[4]d, and schedule it for %[3]s; (3) put version %[4]d in force",
 		o.Starting.Version, o.Title, o.Day, o.Version)
 }
 

@@ -37,7 +37,7 @@ func Denied(what i18n.Text) *errs.Error {
 // the real clock. Only a store with a virtual (simulated) clock allows that.
 func NotVirtualError() error {
 	return errs.New(errs.ErrInvalid,
-		"you can set the time of a command only if the database has a virtual clock").
+		"you can set the time of a command only in a database that runs on simulated time (a virtual clock)").
 		WithHint("leave the time out").WithCause(store.ErrNotVirtual)
 }
 

@@ -57,7 +57,7 @@ func Wrap(err error) error {
 		return errs.New(errs.ErrUnavailable, "the call was cancelled").
 			WithHint("if it was a command, send it again with the same id").WithCause(err)
 	case errors.Is(err, store.ErrNotFound):
-		return errs.New(errs.ErrNotFound, "not found in this database").
+		return errs.New(errs.ErrNotFound, "the requested item was not found in this database").
 			WithCause(err)
 	// Distinguish damage to one case from other damage, such as in a configuration log, so that a caller can handle
 	// that case alone. Omit the case number, because the user may not be allowed to know it.
@@ -127,7 +127,7 @@ func errUntrustedClock(untrusted *clock.UntrustedClockError) *errs.Error {
 		Kind:    errs.ErrUnavailable,
 		Noun:    errs.NounTime,
 		Message: times.Caveat(),
-		Hint:    i18n.T("correct the system clock or, if it is right, ask an administrator to confirm the date and time"),
+		Hint:    i18n.T("correct the server's clock; if the clock is already right, ask an administrator to confirm the date and time"),
 		Err:     errors.New("a program confirms them with ConfirmClock of package admin"),
 	}
 }
@@ -135,7 +135,7 @@ func errUntrustedClock(untrusted *clock.UntrustedClockError) *errs.Error {
 // errLeft returns the error for a write to a district that has been relocated to another database.
 func errLeft(err error) *errs.Error {
 	return errs.New(errs.ErrConflict, "the district has been relocated to another database, and is read-only here").
-		WithHint("use the district's new server; if you opened the file that was made for the relocation, restore that file before you use it").WithCause(err)
+		WithHint("use the district's new server; if this database is the copy that was made for the relocation, restore it as you would a backup").WithCause(err)
 }
 
 // AsInvalid changes the kind of an ErrNotFound to ErrInvalid, in place, and returns err. Other errors are unchanged.

@@ -25,7 +25,7 @@ func WithoutRetired(data Data) (current Data, diags []Diagnostic) {
 	current = data
 	current.Indicators = nil
 	retire := func(path string) {
-		diags = append(diags, Diagnostic{Path: path, Text: i18n.T("this is no longer supported; remove it")})
+		diags = append(diags, Diagnostic{Path: path, Text: i18n.T("this indicator setting is no longer supported; remove it")})
 	}
 
 	for _, ind := range data.Indicators {

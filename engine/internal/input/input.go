@@ -65,7 +65,7 @@ func Read(raw map[string]any) (Input, error) {
 		tooLarge = tooLarge || len(key) > maxKeyBytes
 	}
 	if tooLarge {
-		return nil, errs.New(errs.ErrInvalid, "the input has too many keys, or a key that is too long")
+		return nil, errs.New(errs.ErrInvalid, "the input has too many fields, or a field name that is too long; send fewer fields or shorter names")
 	}
 
 	in := make(Input, len(raw))

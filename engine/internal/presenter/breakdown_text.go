@@ -41,7 +41,7 @@ func (d *District) stepTitle(span *attribution.Span) string {
 	case span.Correction == journal.Voided:
 		return d.tr("Voided, and not yet entered again")
 	case span.Correction == journal.Reopened:
-		return d.tr("Until a mistake was put right")
+		return d.tr("Ended by mistake, until reopened")
 	}
 	return d.tr("Received, but not yet entered") // the application or the requested documents were entered late
 }
@@ -160,7 +160,7 @@ func (w breakdownWriter) howRequestsDivide(wait *attribution.Row) (sentences []s
 			w.tr("The requests ran in parallel, so only the largest of their overruns counts. It is divided among them in proportion."))
 	}
 	if wait.Overrun == wait.Used {
-		sentences = append(sentences, w.tr("The overrun cannot exceed the time that the case spent waiting."))
+		sentences = append(sentences, w.tr("The overrun is capped at the time that the case spent waiting for answers."))
 	}
 	if wait.Overrun > wait.Used {
 		sentences = append(sentences, w.tr("The overrun includes time from an earlier wait for the same request."))
@@ -184,7 +184,7 @@ func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []str
 	}
 	if len(passed) > 0 && row.Overrun > unusable.Total() {
 		sentences = append(sentences,
-			w.tr("The overrun is charged to the time before the case was last passed on (%s), and only then to later time.", w.hours(passed.Total())))
+			w.tr("The overrun is charged first to those who held the case before it was last passed on (%s in total). Any remainder is charged to those who held it afterwards.", w.hours(passed.Total())))
 	}
 
 	if len(kept) > 1 && row.Overrun > unusable.Total()+passed.Total() {
@@ -216,7 +216,7 @@ func (w breakdownWriter) why(row *attribution.Row, charge attribution.Charge) st
 
 	isOfItsOfficer := func(c attribution.Charge) bool { return c.Party != party && c.Party.WithoutOfficer() == party }
 	if !w.hidesOfficers && slices.ContainsFunc(row.Charges, isOfItsOfficer) {
-		return w.tr("what remains for the unit after the time charged to its officers: %s", w.whyUnit(row, party))
+		return w.tr("the rest of the unit's overrun, after its officers were charged their parts: %s", w.whyUnit(row, party))
 	}
 	return w.whyUnit(row, party)
 }
@@ -233,7 +233,7 @@ func (w breakdownWriter) whyRequest(wait *attribution.Row, charge attribution.Ch
 			continue
 		}
 		if own := request.OwnCharge(charge.Party); own > charge.Time {
-			return w.tr("through request %s: %s of the %s charged in that request's own time breakdown", number, w.hours(charge.Time), w.hours(own))
+			return w.tr("through request %s: this case counts %s of the %s charged in that request's own time breakdown", number, w.hours(charge.Time), w.hours(own))
 		}
 	}
 	return w.tr("through request %s", number)

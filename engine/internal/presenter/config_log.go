@@ -195,13 +195,13 @@ func (r *changeDescriber) describe(change *configlog.Change) (string, error) {
 	case configlog.EpochKind:
 		return describeAs(change, r.epoch)
 	case configlog.ApprovalKind:
-		return r.Tr("database approved: messages are sent and tokens are accepted again"), nil
+		return r.Tr("database approved for use: the server sends messages and accepts access tokens again"), nil
 	case configlog.ListKind:
 		return describeAs(change, r.list)
 	case configlog.ListErasureKind:
-		return r.Tr("applicant's name and telephone erased from the external case ") + change.Key, nil
+		return r.Tr("applicant's name and telephone erased from another system's case ") + change.Key, nil
 	case configlog.ListReminderKind:
-		return r.Tr("reminder about the external case ") + change.Key, nil
+		return r.Tr("reminder about another system's case ") + change.Key, nil
 	case configlog.TokenKind:
 		return describeAs(change, func(id string, _, token *configlog.Credential) string {
 			return r.credential(r.Tr("token ")+id, token)
@@ -234,7 +234,7 @@ func (r *changeDescriber) describe(change *configlog.Change) (string, error) {
 		return describeAs(change, r.omission)
 	case configlog.GapKind:
 		return describeAs(change, func(_ string, _, gap *configlog.Gap) string {
-			return r.Tr("system clock confirmed after a gap from %s to %s",
+			return r.Tr("the server's clock jumped from %s to %s, and the new time was confirmed as correct",
 				view.FormatTime(gap.From, r.zone), view.FormatTime(gap.To, r.zone))
 		})
 	}
@@ -357,9 +357,9 @@ func (r *changeDescriber) withdrawal(_ string, _, withdrawal *configlog.Withdraw
 // file that was to take effect on a given date. Either the whole file was discarded, or some parts were skipped because
 // they conflicted with other changes.
 func (r *changeDescriber) omission(_ string, _, omission *configlog.Omission) string {
-	file := r.Tr("this person's file scheduled for ") + r.zone.FormatDate(omission.On)
+	file := r.Tr("the district file that this person scheduled for ") + r.zone.FormatDate(omission.On)
 	if len(omission.Conflicts) == 0 {
-		return file + r.Tr(" was discarded without being recorded")
+		return file + r.Tr(" was discarded, and never took effect")
 	}
 	return file + r.Tr(" did not overwrite other changes to ") + i18n.Join(omission.Conflicts, ", ").In(r.Lang)
 }
@@ -586,7 +586,7 @@ func (r *changeDescriber) schedule(_ string, _, changes *configlog.Schedule) str
 
 		part := r.Tr("a change is scheduled for %s", on)
 		if (*changes)[key].Digest == "" {
-			part = r.Tr("the change scheduled for %s is no longer pending", on)
+			part = r.Tr("the change scheduled for %s has been either applied or discarded", on)
 		}
 
 		if !slices.Contains(parts, part) {

@@ -31,9 +31,9 @@ func (r *changeDescriber) adoptions(key string, old, now *[]configlog.Adoption) 
 
 		switch {
 		case !a.Until.IsZero():
-			return r.Tr("%s: withdrawn from %s", what, view.FormatTime(a.Until, r.zone))
+			return r.Tr("%s: withdrawn as of %s", what, view.FormatTime(a.Until, r.zone))
 		case a.From.After(r.at):
-			return r.Tr("%s: adopted from %s", what, view.FormatTime(a.From, r.zone))
+			return r.Tr("%s: adopted as of %s", what, view.FormatTime(a.From, r.zone))
 		default:
 			return r.Tr("%s: adopted", what)
 		}

@@ -121,7 +121,7 @@ func (r *changeDescriber) officers(old, now []organisation.Officer) []string {
 
 	for _, officer := range old {
 		if find(now, officer.ID) == nil {
-			parts = append(parts, r.officer(officer.ID)+r.Tr(" left; before: ")+roles(&officer))
+			parts = append(parts, r.officer(officer.ID)+r.Tr(" left the unit; former roles: ")+roles(&officer))
 		}
 	}
 	return parts

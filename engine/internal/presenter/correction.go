@@ -149,7 +149,7 @@ func (c *Case) correctionAction(entry *journal.Entry) string {
 	// For a correction from a child case, say which child. A correction from the parent needs no such note, because the
 	// entry's actor is the parent.
 	case isFromRelative && entry.Actor != journal.Parent:
-		return what + c.tr(", as in ") + requester.Name
+		return what + c.tr(", to match the correction in ") + requester.Name
 	case correction.Alone:
 		return what + c.tr(", without confirmation, as there is no higher head")
 	case answersRequest:
@@ -216,12 +216,12 @@ func (c *Case) Caveat() string {
 	if file.HasVersionOfStatedReceipt(c.ConfigLog.Timeline) {
 		switch {
 		case pending.Event == journal.EventReceivedEarlier:
-			add("The case follows version %d of the procedure only because an earlier time of receipt was entered, which %s has yet to confirm",
+			add("The case follows version %d of the procedure only because an officer stated that the application was received earlier than it was entered; %s has yet to confirm that time of receipt",
 				file.Version, cmp.Or(heads, anyHead))
 		case file.Ended():
-			add("The case ended under version %d of the procedure only because an earlier time of receipt was entered, which was not confirmed", file.Version)
+			add("The case ended under version %d of the procedure only because an officer stated that the application was received earlier than it was entered; that time of receipt was not confirmed", file.Version)
 		default:
-			add("The case follows version %d of the procedure only because an earlier time of receipt was entered, which was not confirmed; void the case, and enter it again if the procedure is still in force", file.Version)
+			add("The case follows version %d of the procedure only because an officer stated an earlier time of receipt, and that time was not confirmed. Void the case, and enter it again if the procedure is still in force", file.Version)
 		}
 	}
 

@@ -44,7 +44,7 @@ func (c *Case) form(option *decider.Option, needs []procedure.Need) view.Form {
 		}
 
 		if field.Name == procedure.NeedLacks && option.IsRepeat {
-			field.Help = c.tr("You can ask once more, but only for documents that the applicant has just sent online.")
+			field.Help = c.tr("You can request a supplement once more, but only about the documents that the applicant has just sent online.")
 		}
 
 		// NeedLacks is the field for choosing the documents to request from the applicant. requestFields lets the

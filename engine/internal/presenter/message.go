@@ -150,7 +150,7 @@ func (c *Case) readyMessage() string {
 		return c.refusalMessage()
 	case c.isDeliveredOnline() && c.mayIssueMoreFiles(): // a file is available, but the desk may still add others
 		return c.tr("You can download what has been issued so far.") + " " +
-			c.tr("That may not be the whole answer, so please look again until the case is closed.")
+			c.tr("The office may add more files, so please check this page again until the case is closed.")
 	case c.isDeliveredOnline():
 		return c.tr("The result is ready, and you can download it.")
 	case c.WantsResultOnline(): // the office has attached no file, so the applicant must come after all

@@ -16,7 +16,7 @@ func (c *Case) Notice(e *journal.Entry) *string {
 	switch e.Kind {
 	case journal.CorrectionRequested:
 		if heads := c.confirmers(e.At); heads != "" {
-			return new(c.tr("Nothing changes until %s confirms", heads))
+			return new(c.tr("Nothing changes until %s confirms the correction", heads))
 		}
 	case journal.Opened:
 		return c.withReceiptNotice(c.openingNotice())

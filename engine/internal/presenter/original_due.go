@@ -25,7 +25,7 @@ var attesterTexts = map[journal.Attester]i18n.Text{
 	journal.AttestedByApplicant:     i18n.T("confirmed by the applicant"),
 	journal.AttestedByOtherDistrict: i18n.T("confirmed by another office's answer"),
 	journal.AttestedByProcedure:     i18n.T("as the procedure prescribes"),
-	journal.AttestedByOffice:        i18n.T("recorded by the office alone"),
+	journal.AttestedByOffice:        i18n.T("recorded by the office, with no outside confirmation"),
 }
 
 // originalDue describes the earliest due date that the applicant was given, whether it was met, and each time it was
@@ -98,7 +98,7 @@ func (c *Case) describePostponement(delay history.Postponement) string {
 	cause := c.postponementOf(delay)
 	if cause.at.IsZero() {
 		to := view.FormatDue(delay.To, zone)
-		return c.tr("Postponed to %s in an earlier case, by %s of working time, %s.", to, amount, attester)
+		return c.tr("In an earlier case, the due date was postponed to %s (by %s of working time), %s.", to, amount, attester)
 	}
 	at := view.FormatTime(cause.at, zone)
 	return c.tr("%s, %s: due date postponed by %s of working time, %s.", at, cause.title, amount, attester)

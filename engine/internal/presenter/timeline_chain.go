@@ -104,5 +104,5 @@ func (b *timelineBuilder) chainHeading() string {
 	if wasFiledAgain {
 		return b.c.tr("%d earlier {case|cases} took %s", len(chain), calendar.DurationText(spent))
 	}
-	return b.c.tr("Transferred %d {time|times}: it took %s to get here", len(chain), calendar.DurationText(spent))
+	return b.c.tr("Transferred %d {time|times}: it took %s to reach this office", len(chain), calendar.DurationText(spent))
 }

@@ -341,7 +341,7 @@ var attacks = []attack{
 		}
 		s.hasNoFindings()
 		for _, cheat := range []struct{ change, why string }{
-			{"update @summary set late_at = null", "case ward-260302-0003, entry 3: in case lists, the time from which it is overdue is empty"},
+			{"update @summary set late_at = null", "case ward-260302-0003, entry 3: in case lists, the time from which the case is overdue is empty"},
 			{"update @summary set late_at = null, seq = 1", "in case lists, the entry number is 1"},
 			{"delete from @summary where outcome = ''", "in case lists, the case is missing"},
 			{"update @summary set late = not late where outcome <> ''", "the flag «resolved late»"},

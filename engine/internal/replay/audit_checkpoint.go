@@ -275,7 +275,7 @@ func (a *audit) auditTree(tree *checkpointedTree) error {
 	// virtual (simulated) clock, its date does not show when it was really made.
 	mayBeOlderCopy := a.isCopy && (a.isVirtual || a.dated.Before(firstBad.Received))
 	if hasShrunk && mayBeOlderCopy {
-		d.Message = i18n.T("%v, unless this copy of the database is older than the checkpoint; if so, leave out the checkpoints that are newer than the copy", d.Message)
+		d.Message = i18n.T("%v; this is expected if this copy of the database is older than the checkpoint, in which case audit it without the newer checkpoints", d.Message)
 	}
 	d.English = d.Message.EN
 	return failed(tree.check, d)

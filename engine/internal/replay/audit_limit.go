@@ -71,7 +71,7 @@ func (a *audit) newLimitChanges() limitChanges {
 			if dates := changedDates(before, after); len(dates) > 0 {
 				// New regular hours affect dates in every week, so list the dates only if the regular hours are
 				// unchanged.
-				text := i18n.T("set a calendar with its own working hours and closed days")
+				text := i18n.T("set a calendar whose regular office hours or closed days differ from those of the previous or shared calendar")
 				if configlog.HasSameHours(before.Data(), after.Data()) {
 					text = describeDates(dates, after.DateOf(rec.At), a.zone, isFirst)
 				}

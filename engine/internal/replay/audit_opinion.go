@@ -45,7 +45,7 @@ func (ca *caseAudit) auditRequest(entry *journal.Entry) error {
 	}
 	switch {
 	case request == nil && ca.m.IsSteps():
-		return ca.discrepancy(entry.Seq, i18n.T("the parent case has not asked for these steps"))
+		return ca.discrepancy(entry.Seq, i18n.T("this case is a request to carry out steps of its parent case, but the parent case made no such request"))
 	case request == nil:
 		return ca.discrepancy(entry.Seq, i18n.T("the parent case has not asked for this opinion"))
 	case opening.AtDesk != request.AtDesk:

@@ -199,7 +199,7 @@ func (ca *caseAudit) continuingActs() []act {
 	if !ca.c.Predecessor.ContinuesGrant(ca.history.Calendar, opening.At) {
 		return nil
 	}
-	what := i18n.T("entered an application that had just been granted as a new case, which started a new time limit")
+	what := i18n.T("opened a new case for an application that had just been granted, and so started a new time limit")
 	return []act{evidenceAct(auditview.CheckReceipt, opening, opening.Actor, what)}
 }
 
@@ -211,7 +211,7 @@ func (ca *caseAudit) childActs() []act {
 	if gain == 0 {
 		return nil
 	}
-	what := i18n.T("a child case got more time, which nobody outside its own office has confirmed")
+	what := i18n.T("the office handling a child case gave itself more time, and nobody outside that office has confirmed the extra time")
 	return []act{{actKey: actKey{check: auditview.CheckOwnWord, what: what}, at: ca.c.Opened, gain: gain}}
 }
 

@@ -41,7 +41,7 @@ func (ca *caseAudit) auditPrivate() error {
 			continue
 		}
 		if !isRecorded || !matchesCommitment(commitment, value.Salt, value.Value) {
-			return ca.discrepancy(value.Seq, i18n.T("the private value %q does not match what the entry recorded", value.Name))
+			return ca.discrepancy(value.Seq, i18n.T("the personal data stored as %q does not match what this entry recorded", value.Name))
 		}
 
 		present[commitment] = true
@@ -85,7 +85,7 @@ func (ca *caseAudit) auditAbsent(present map[journal.Commitment]bool) error {
 				return err
 			}
 			if why == valueLost && ca.lostValue == nil {
-				message := i18n.T("the private value %q is missing, and no entry records its erasure", name)
+				message := i18n.T("the personal data stored as %q is missing, and no entry records its erasure", name)
 				ca.lostValue = ca.discrepancy(seq, message)
 			}
 			ca.absent[why]++
@@ -385,7 +385,7 @@ func (ca *caseAudit) noteMissing() {
 // database can also cause them. A missing file still keeps the result from being OK.
 func (a *audit) reportMissing() {
 	if values := &a.untraced; values.count > 0 {
-		message := i18n.T("personal values that are missing, and came from cases that cannot be read here (ask the sending office whether it had erased them): %d%s",
+		message := i18n.T("missing items of personal data that came from another office's cases, which this audit cannot read (ask that office whether it erased the data before sending): %d%s",
 			values.count, values.list(maxActCases))
 		a.reportTally(auditview.CheckErasure, values, message)
 	}

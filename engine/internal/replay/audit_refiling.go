@@ -46,7 +46,7 @@ func (ca *caseAudit) refilingActs() ([]act, error) {
 		}
 
 		if ca.gainsByRepeating(&similar) {
-			what := i18n.T("a new case may repeat %s, which was refused or ended without a result, but is not linked to it", similar.Number)
+			what := i18n.T("a new case may be a refiling of the case %s, which was refused or ended without a result, but the two cases are not linked", similar.Number)
 			acts = append(acts, act{actKey: actKey{check: auditview.CheckRefiling, what: what, isEvidence: true}, at: ca.c.Opened})
 		}
 	}

@@ -33,7 +33,7 @@ func (ca *caseAudit) auditPredecessor(entry *journal.Entry) error {
 	// case may have one.
 	followsVoided := opening.Follows != "" && opening.Predecessor.Outcome == procedure.Cancelled
 	if opening.Origin != (journal.Origin{}) && !entry.OpensSuccessor() && !followsVoided {
-		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
+		return ca.discrepancy(1, i18n.T("what this entry records about the earlier case that it continues does not match that case"))
 	}
 
 	// A child case has no earlier case, so its snapshot should be empty. But it reuses the field Excluded for the
@@ -66,7 +66,7 @@ func (ca *caseAudit) auditPredecessor(entry *journal.Entry) error {
 	// yet.
 	cal := ca.state.CalendarAt(entry.At)
 	if cal == nil || !past.Matches(entry, cal) {
-		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
+		return ca.discrepancy(1, i18n.T("what this entry records about the earlier case that it continues does not match that case"))
 	}
 	return nil
 }
@@ -100,7 +100,7 @@ func (ca *caseAudit) auditPredecessorElsewhere(entry *journal.Entry) error {
 	isAsTransferred := earlier.TransferredTo.Case == ca.id && earlier.RulesHash == entry.Opening.RulesHash
 	cal := ca.state.CalendarAt(entry.At)
 	if cal == nil || !past.Matches(entry, cal) || entry.OpensSuccessor() != isAsTransferred {
-		return ca.discrepancy(1, i18n.T("the previous case was not in the state that this entry records"))
+		return ca.discrepancy(1, i18n.T("what this entry records about the earlier case that it continues does not match that case"))
 	}
 	return nil
 }

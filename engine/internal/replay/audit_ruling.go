@@ -64,7 +64,7 @@ func (ca *caseAudit) rulingActs() []act {
 		entry := &ca.entries[ruling.seq-1]
 		what := ca.describeRuling(entry)
 		if ruling.isOwn {
-			what = i18n.T("%v; the ruling concerns its author's own time, or that of the author's unit", what)
+			what = i18n.T("%v; the head who made this decision was judging their own time, or their own unit's", what)
 		}
 		if erasureOf(ca.entries, entry.Reason) != nil {
 			what = i18n.T("%v; its reason was erased", what)
@@ -127,7 +127,7 @@ func setElsewhere(h *history.History, isElsewhere bool) {
 func (ca *caseAudit) describeRuling(entry *journal.Entry) i18n.Text {
 	ruling := entry.Ruling
 	if ruling.Revokes != 0 {
-		return i18n.T("revoked the ruling of entry %d (entry %d)", ruling.Revokes, entry.Seq)
+		return i18n.T("revoked the decision about a delay that was made in entry %d (revoked in entry %d)", ruling.Revokes, entry.Seq)
 	}
 
 	period := i18n.T("the time from %s to %s", ca.minute(ruling.From), ca.minute(ruling.To))

@@ -264,7 +264,7 @@ var frauds = []attack{
 		if s.db.schema != "" {
 			s.db.exec(s, "update @catalogue set size = 1")
 		}
-		s.onBoth(auditview.CheckTexts, "is no longer stored")
+		s.onBoth(auditview.CheckTexts, "are no longer stored")
 	}},
 	{"the first backup is put back", func(s *scene) {
 		s.play(recordRestore(thursday.Add(time.Hour), "chi")) // it has lost nothing
@@ -272,7 +272,7 @@ var frauds = []attack{
 
 		s.rewrite(week()[:1])
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
-		verdicts := s.onBoth(auditview.CheckLost, "LOST: the restore of 05/03/2026 11:00 lost checkpointed history of ward (journal entries: 11;")
+		verdicts := s.onBoth(auditview.CheckLost, "LOST: the restore of 05/03/2026 11:00 lost history that checkpoints had covered in the districts ward (journal entries lost: 11;")
 		code := verdicts[0].Losses[0].Code
 		accepted, unknown := verdicts[1].Accept(code, "other")
 		if expect(s, accepted, "", "lost entries that a checkpoint covered: 11"); !slices.Equal(unknown, []string{"other"}) {
@@ -289,7 +289,7 @@ var frauds = []attack{
 		s.onBoth("")
 		s.rewrite(week())
 		s.play(recordRestore(thursday.Add(3*time.Hour), "chi"))
-		s.onBoth(auditview.CheckLost, "journal entries: 0; configuration log records: ")
+		s.onBoth(auditview.CheckLost, "journal entries: 0; configuration log records lost: ")
 	}},
 	{"two witnesses get different histories", func(s *scene) {
 		s.play(witness(thursday.Add(time.Hour))) // a second witness of the same history
@@ -309,7 +309,7 @@ var frauds = []attack{
 		s.db.exec(s, "delete from @private where name = $1", store.HandleName)
 		s.isCaught(nil, auditview.CheckRules, `the search key "@handle" is missing`)
 		s.db.exec(s, "update @private set value = salt where name = 'name'")
-		s.isCaught(nil, auditview.CheckRules, `the private value "name" does not match`)
+		s.isCaught(nil, auditview.CheckRules, `the personal data stored as "name" does not match`)
 		expect(s, s.auditCopy(), "", "left out of this copy") // only an audit of the full database can detect this
 	}},
 	{"a file is swapped, and then deleted", func(s *scene) {

@@ -79,7 +79,7 @@ func TestAuditOfOldDatabaseCopyComputesFiguresAsOfNewestCheckpoint(t *testing.T)
 	config := sqlite.Config{Path: t.TempDir() + "/audit.db", Now: func() time.Time { return copied }}
 	must(t, sqlite.WriteAtomically(t.Context(), config, true, write, func(old *sqlite.Store) error {
 		v := expect(t, auditOf(t, old, w.checkpoints), "",
-			"Figures are as of 02/03/2026 10:00. The database is dated 02/03/2026 10:00, and the newest checkpoint was received on 02/03/2026 09:00.")
+			"Figures are as of 02/03/2026 10:00. The audited database is dated 02/03/2026 10:00, and the witness received its newest checkpoint on 02/03/2026 09:00.")
 		if !v.AsOf.Equal(copied) || v.Figures[0].Overdue != 0 {
 			t.Errorf("under an older seal: as of %v, %+v", v.AsOf, v.Figures)
 		}
@@ -88,7 +88,7 @@ func TestAuditOfOldDatabaseCopyComputesFiguresAsOfNewestCheckpoint(t *testing.T)
 		again.Received = friday
 		w.checkpoints["ward"] = append(w.checkpoints["ward"], again)
 		v = expect(t, auditOf(t, old, w.checkpoints), "",
-			"Figures are as of 06/03/2026 09:00. The database is dated 02/03/2026 10:00, and the newest checkpoint was received on 06/03/2026 09:00.")
+			"Figures are as of 06/03/2026 09:00. The audited database is dated 02/03/2026 10:00, and the witness received its newest checkpoint on 06/03/2026 09:00.")
 		if !v.AsOf.Equal(friday) || v.Figures[0].Overdue != 1 {
 			t.Errorf("under a newer seal: as of %v, %+v", v.AsOf, v.Figures)
 		}
@@ -112,7 +112,7 @@ func TestCheckpointOfAnotherDistrictMakesNoCaseOverdue(t *testing.T) {
 	}
 	config := sqlite.Config{Path: t.TempDir() + "/audit.db", Now: func() time.Time { return copied }}
 	must(t, sqlite.WriteAtomically(t.Context(), config, true, write, func(old *sqlite.Store) error {
-		v := expect(t, auditOf(t, old, w.checkpoints), "", "Each checkpoint moves the date of the figures forward only for its own district, not for the other districts.")
+		v := expect(t, auditOf(t, old, w.checkpoints), "", "Each district's figures are as of the database's date or that district's newest checkpoint, whichever is later.")
 		for _, figures := range v.Figures {
 			if figures.Overdue != 0 {
 				t.Errorf("figures = %+v, want no overdue case", figures)

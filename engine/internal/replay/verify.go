@@ -317,7 +317,7 @@ func (v *verifier) checkRecords() error {
 	}
 	for i := range v.entries {
 		if entry := &v.entries[i]; excerpt.Calendar(entry.Calendar) == nil {
-			return i18n.NewError("entry %d: its calendar %s is missing", entry.Seq, entry.Calendar)
+			return i18n.NewError("entry %d: the proof lacks the calendar %s, which this entry uses", entry.Seq, entry.Calendar)
 		}
 	}
 

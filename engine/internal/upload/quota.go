@@ -194,7 +194,7 @@ func (c *chargingReader) Read(b []byte) (int, error) {
 	// Check on every read. A single check at the start would let a large upload, or many at once, fill the disk.
 	if c.isApplicant && c.isDiskLow != nil && c.isDiskLow() {
 		return 0, errs.New(errs.ErrQuota, "files cannot be received online at the moment").
-			WithHint("try again later, or bring them to the one-stop desk")
+			WithHint("try again later, or bring your documents to the one-stop desk")
 	}
 
 	c.sender.mu.Lock()
@@ -204,12 +204,12 @@ func (c *chargingReader) Read(b []byte) (int, error) {
 	isOver := c.sender.used+more > c.quota
 	if isOver && c.isApplicant {
 		return 0, errs.New(errs.ErrQuota, "you can send at most %d MB or %d files in 24 hours", c.quota>>20, minUploadShare).
-			WithHint("try again later, or bring them to the one-stop desk")
+			WithHint("try again later, or bring your documents to the one-stop desk")
 	}
 	if isOver {
 		message := i18n.T("your uploads that have not been submitted yet exceed %d MB or %d files",
 			c.quota>>20, minUploadShare)
-		hint := i18n.T("submit them, or wait a day until they are removed")
+		hint := i18n.T("submit the uploaded files with a case, or wait a day until they are removed automatically")
 		return 0, &errs.Error{Kind: errs.ErrQuota, Message: message, Hint: hint}
 	}
 	c.sender.used += more

@@ -332,7 +332,7 @@ func (m *merger) reportDropped(dropped pair, former, steps *node) {
 	// Always report a removed wait. Its time may not count towards the procedure's total time, so the user could not
 	// tell from the total that it has gone.
 	case dropped.value.hasKey("waits_for"):
-		m.lose(i18n.T("the wait «%v», which the annex does not have", dutyOf(dropped.value)))
+		m.lose(i18n.T("the waiting step «%v», which is not in the imported annex", dutyOf(dropped.value)))
 
 	// If the procedure has no previous import, the merge also removes steps that were written by hand. Recognise them
 	// by the missing key "written", which an imported step has if its table says who does the step.

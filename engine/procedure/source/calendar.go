@@ -107,7 +107,7 @@ func (d *calendarFile) setLocalTime(r *reader) {
 		// A calendar stores offsets in whole minutes, but some zones had offsets with seconds before 1972.
 		inWholeMinutes := d.zone.copyTo(&d.Data)
 		if !inWholeMinutes {
-			r.addError("C04", "from").Message = i18n.T("on this date, the time zone's offset from UTC was not a whole number of minutes; let the calendar begin later")
+			r.addError("C04", "from").Message = i18n.T("on the calendar's first date, the time zone's offset from UTC was not a whole number of minutes; set the key from to a later date")
 			return
 		}
 	}

@@ -57,7 +57,7 @@ func (d DistrictFile) Check(
 
 	// A district that was merged into another can no longer load a file, so further diagnostics would not help.
 	if successor := check.current.ContinuedBy(); successor != "" {
-		check.report("district", "«%[1]s» is now part of «%[2]s»; edit and load the file of «%[2]s»",
+		check.report("district", "the district «%[1]s» has been merged into «%[2]s»; edit and load the file of «%[2]s» instead",
 			d.District, successor)
 		return check.diagnostics.sorted()
 	}
@@ -308,7 +308,7 @@ func (c *districtCheck) checkAnswers(inForce DistrictLookup) {
 			continue
 		}
 
-		diag := c.report(indexPath("answers", i), "district «%s» is not loaded, so it cannot ask for an opinion yet; load its file, or correct the name",
+		diag := c.report(indexPath("answers", i), "district «%s» is not loaded, so it cannot ask this district for an opinion yet; load its file, or correct the name",
 			excerpt(district))
 		diag.setMissingDistrict(district)
 	}
@@ -348,7 +348,7 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 			consents := c.hasConsentOf(district, other)
 			switch {
 			case !consents && !isDelegation:
-				c.report(at, "«%[1]s» does not accept cases from this district, so none will arrive there; that district must be in the same province, or list «%[2]s» under the key answers in its own file",
+				c.report(at, "the district «%[1]s» does not accept cases from this district, so none will reach it; ask it to list «%[2]s» under the key answers in its own file, or choose a district in the same province",
 					district, c.file.District).Warning = true
 			case other.Unit(other.CurrentUnit(unit)) != nil: // the unit or its successor exists
 			case consents:

@@ -149,7 +149,7 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 //
 // The transition and earlier parameters are the titles of the later and the earlier action.
 func (c *districtCheck) warnOfOnlyOfficer(p *organisation.Procedure, officer string, transition, earlier i18n.Text) {
-	diag := c.report(pathOf(p), "only %s may take the transition «%s», so nobody can take it in a case where that officer also did «%s»; add another officer",
+	diag := c.report(pathOf(p), "only %s may take the transition «%s», but may not do so after taking «%s» in the same case, so such a case would get stuck; give the role to a second officer",
 		c.file.Mention(officer), transition, earlier)
 	diag.Warning = true
 }
@@ -336,7 +336,7 @@ func (c *districtCheck) checkReusedIDs(at, district string, before map[string]or
 		namesDiffer := i18n.Fold(here.Name) != i18n.Fold(earlier.Name)
 		hasSameLogin := here.Login != "" && here.Login == earlier.Login
 		if namesDiffer && !hasSameLogin && !c.hasDiagnostic("continues", "continues") {
-			c.report(at, "the id «%s» already belongs to %s in «%s»; give %s another id", id, earlier.Name, district, here.Name)
+			c.report(at, "the id «%s» already belongs to the officer %s in the district «%s»; give the officer %s another id", id, earlier.Name, district, here.Name)
 		}
 	}
 }

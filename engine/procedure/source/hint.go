@@ -33,7 +33,7 @@ var (
 	hintTab         = i18n.T("indent with spaces, not tabs")
 	hintUnquote     = i18n.T("write the number without quotes")
 	hintBool        = i18n.T("write true or false, without quotes")
-	hintSupplier    = i18n.T("that procedure's file has errors; lint that file")
+	hintSupplier    = i18n.T("the file of the procedure named here has errors; lint that file to see them")
 	hintChild       = i18n.T("the child procedure's file has errors; lint that file")
 )
 
@@ -49,12 +49,12 @@ func hintQuote(s string) i18n.Text {
 	case "y", "yes", "on", "true", "n", "no", "off", "false":
 		return i18n.T("write true or false; if you mean the word, write %s", asText)
 	case "~", "null":
-		return i18n.T("leave the key out; if you mean the word, write %s", asText)
+		return i18n.T("for no value, leave the key out; if you mean the word as text, write %s", asText)
 	}
 
 	digits := strings.ReplaceAll(s, "_", "")
 	if digits != s && isDecimal(digits) { // such as 1_000
-		return i18n.T("write %s; if you mean text, write %s", digits, asText)
+		return i18n.T("if you mean a number, write %s; if you mean text, write %s", digits, asText)
 	}
 	return i18n.T("write %s", `"`+excerpt(s)+`"`)
 }

@@ -122,10 +122,10 @@ func checkWait(r *reader, row *step, path string) {
 	}
 
 	if row.isAtOffice() {
-		forbid("at", i18n.T("a waiting step cannot be done by an office; give the office a separate step"))
+		forbid("at", i18n.T("a waiting step cannot have the key at, because no office works in it; put the office's work in a separate step"))
 	}
 	if row.decides {
-		forbid("decides", i18n.T("a wait cannot decide the case; choose the step that approves or signs the result"))
+		forbid("decides", i18n.T("a waiting step cannot decide the case; move «decides: true» to the step that approves or signs the result"))
 	}
 	// The remaining rules do not apply to a wait for the applicant, because a person ends that wait.
 	if row.state.WaitsFor != procedure.WaitsForDate {

@@ -44,7 +44,7 @@ func (c *change) closeDays() error {
 // values. It also returns the input for the first day, so that the caller can attach a validation error to it.
 func (c *change) askClosure() (closure admin.Closure, first *forms.Input) {
 	first = c.Ask("date", "date", c.Tr("Date"), "").Required()
-	last := c.Ask("to", "date", c.Tr("Last day"), "").WithHint(c.Tr("If the office is closed for several days."))
+	last := c.Ask("to", "date", c.Tr("Last day"), "").WithHint(c.Tr("Only if the office is closed for more than one day."))
 	closure.From = first.Date()
 	closure.To = cmp.Or(last.Date(), closure.From)
 	if !isClosablePeriod(closure.From, closure.To) {
@@ -142,7 +142,7 @@ func (c *change) editYear() error {
 	c.lead = c.Tr("The shared calendar already has this year's holidays. List only additional days off.")
 	// For an announced year, the file lists all holidays, not just additions to the shared calendar.
 	if slices.Contains(file.Announced, year) {
-		c.lead = c.Tr("Make this match the official announcement. Office hours do not change.")
+		c.lead = c.Tr("Make these days off match the official announcement. Office hours do not change.")
 	}
 
 	february := func(day int) string { return zone.FormatDate(calendar.DateOf(year, time.February, day)) }

@@ -28,7 +28,7 @@ func (c *change) editHours() error {
 	// day.
 	yearRound, seasonal := splitSeasons(slices.Concat(inForce.Sessions, inForce.Counter))
 	if len(seasonal) > 0 {
-		c.lead += " " + c.Tr("Some seasons have hours of their own, which only the district file can change.")
+		c.lead += " " + c.Tr("Seasonal office hours stay as they are. To change them, edit the district file.")
 	}
 
 	var answered []calendar.Sessions

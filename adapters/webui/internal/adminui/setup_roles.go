@@ -183,7 +183,7 @@ func (c *change) fillRoles(list []*procedure.Definition, suggest func(neededRole
 // the office is part of this district, the user picks its unit or officer, who then gets the role. Otherwise the role
 // stays unassigned, and the front desk records the office's answers.
 func (c *change) askOffice(role neededRole, label string, choices []view.Choice) {
-	in := c.Choose("role."+role.Name, label, "", c.Tr("Another body; the desk records its answers"), choices)
+	in := c.Choose("role."+role.Name, label, "", c.Tr("An outside body; the desk records its answers"), choices)
 	in.WithHint(c.summariseTitles(role.procedures))
 	if answer := in.Value(); answer != "" {
 		c.giveRole(role, answer)
@@ -430,7 +430,7 @@ func (c *change) fillOutside(roles []neededRole, suggest func(neededRole) string
 	hasAnswers := func(r neededRole) bool { return r.needsPerson }
 	if staff < 1 && slices.ContainsFunc(roles, hasAnswers) {
 		askOfficer(ui.OutsideUnit, c.Tr("Who enters the answers of outside bodies?"),
-			c.Tr("This applies only to roles that you gave to «Outside bodies». For child cases, the desk enters the answers. The waiting time is not charged to your units."))
+			c.Tr("This person records the answers for the roles that you gave to «Outside bodies». Answers to child cases are recorded by the desk instead. Time spent waiting for an answer is not charged to your units."))
 	}
 	if staff < 2 && slices.ContainsFunc(roles, func(r neededRole) bool { return r.needsPerson && r.needsTwo }) {
 		askOfficer(outsideSecond, c.Tr("Second person"), c.Tr("Some steps must be entered by a different person from the one who entered an earlier step."))

@@ -69,7 +69,7 @@ func Adopt(req *ui.Request) error {
 	page := adoptPage{
 		Layout:    req.NewLayout(req.Tr("Put in force"), "/procedures"),
 		Withdraws: req.R.URL.Query().Has("withdraw"),
-		On:        form.Ask("on", "date", req.Tr("From"), "").WithHint(req.Tr("empty: as soon as possible")),
+		On:        form.Ask("on", "date", req.Tr("From"), "").WithHint(req.Tr("leave empty for the earliest possible date")),
 	}
 	adoption, err := adoptionInURL(req, &page, &form)
 	if err != nil {
@@ -102,7 +102,7 @@ func Adopt(req *ui.Request) error {
 
 var errBatchIsGone = &errs.Error{
 	Kind:    errs.ErrNotFound,
-	Message: i18n.T("these procedures have been put in force or withdrawn meanwhile; see the catalogue"),
+	Message: i18n.T("these procedures were put in force or withdrawn in the meantime; see the catalogue for their current status"),
 }
 
 // adoptionInURL returns the procedure versions that the URL asks to put in force, and describes them in page.Subject.

@@ -49,7 +49,7 @@ func Migrate(req *ui.Request) error {
 		migration.States[step] = "" // mapping a step to "" waives the step
 	}
 
-	page.Why = form.Ask("reason", "text", req.Tr("Reason"), "").WithHint(req.Tr("recorded in each case"))
+	page.Why = form.Ask("reason", "text", req.Tr("Reason"), "").WithHint(req.Tr("the reason is recorded in each migrated case"))
 	status := http.StatusOK
 	// The confirm button sends "sure". If the reason is missing, show the preview again with an error banner.
 	if form.Posted.Has("sure") {

@@ -256,7 +256,7 @@ func (v *worksheetView) officeList(rows []int, label string) *forms.Input {
 	offices := append([]string{""}, slices.Sorted(maps.Keys(v.offices))...)
 	return asList(v.field(annexFieldAt, rows, label, row.At), offices, func(at string) string {
 		if at == "" && v.hasActor(rows[0]) {
-			return v.tr("The actor's own office")
+			return v.tr("The office of whoever does the step")
 		}
 		return v.officeTitle(at)
 	})
@@ -288,7 +288,7 @@ func (v *worksheetView) roleList(rows []int, label string) *forms.Input {
 		case owner != "":
 			return v.roleTitle(owner)
 		case v.hasActor(rows[0]):
-			return v.tr("The actor's own office")
+			return v.tr("The office of whoever does the step")
 		}
 		return v.tr("Choose a role") // the row names no actor from which to inherit a role
 	})
@@ -309,7 +309,7 @@ func (v *worksheetView) waitList(rows []int, label string) *forms.Input {
 
 func (v *worksheetView) waitTitle(owner string) string {
 	if owner == waitsForDate {
-		return v.tr("Waits until its time is up")
+		return v.tr("Waits until the step's time limit expires")
 	}
 	return v.tr("Waits for the applicant")
 }

@@ -106,7 +106,7 @@ func (v *worksheetView) controls(question *annex.Question) []*forms.Input {
 	case annex.QuestionRow:
 		return []*forms.Input{v.kindList(rows, v.tr("Kind of row"))}
 	case annex.QuestionWait:
-		return []*forms.Input{v.waitList(rows, v.tr("What it waits for"))}
+		return []*forms.Input{v.waitList(rows, v.tr("What the step waits for"))}
 	case annex.QuestionTime:
 		return v.timeInputs(rows)
 	case annex.QuestionDecides:

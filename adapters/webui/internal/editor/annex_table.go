@@ -238,7 +238,7 @@ func (v *worksheetView) row(i int, classes []string) annexRow {
 
 	switch {
 	case row.Kind == annex.KindWait:
-		row.WaitList = v.waitList([]int{i}, v.tr("What it waits for, %s", row.Name))
+		row.WaitList = v.waitList([]int{i}, v.tr("What the step waits for, %s", row.Name))
 	case isStepKind(row.Kind):
 		row.Role = v.roleTitle(reading.Owner)
 		if reading.At != "" {

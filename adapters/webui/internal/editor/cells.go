@@ -122,7 +122,7 @@ func (f *cellForm) locate(req *ui.Request, diag *diagnosticLine) {
 		extension, hasOtherUnit := input.extensionInOtherUnit(diag.Path)
 		if hasOtherUnit {
 			diag.Message = req.Tr(
-				"An officer can extend this time limit by %s, and the limit and its extension must use the same kind of time unit. Write the limit in the extension's unit, or press “Edit the YAML” and also change the extension in line %d.",
+				"This time limit can be extended by %s, so it must use the same kind of time unit as that extension. Write the limit in the extension's unit, or press “Edit the YAML” and also change the extension in line %d.",
 				extension.Text(), diag.Line)
 		}
 

@@ -68,7 +68,7 @@ var stepCellNames = map[string]i18n.Text{
 var waitKinds = []procedure.Named{
 	{Name: "", Title: i18n.T("No wait")},
 	{Name: string(procedure.WaitsForApplicant), Title: i18n.T("Waits for the applicant")},
-	{Name: string(procedure.WaitsForDate), Title: i18n.T("Waits until its time is up")},
+	{Name: string(procedure.WaitsForDate), Title: i18n.T("Waits until the step's time limit expires")},
 }
 
 var fieldTypes = []struct {

@@ -56,7 +56,7 @@ func completeRulingForm(req *ui.Request, form *TransitionForm) {
 	for i := range form.Fields {
 		switch field := &form.Fields[i]; field.Name {
 		case ValuePrefix + casefile.RulingHeldBy:
-			field.offerDefault(req.Tr("No particular officer: the whole period"))
+			field.offerDefault(req.Tr("No particular officer: the ruling covers the whole period"))
 		case ValuePrefix + casefile.RulingCharge:
 			field.offerDefault(req.Tr("No unit: the time is excused, because its cause was outside the office's control"))
 		case ValuePrefix + engine.KeyReason:

@@ -229,7 +229,7 @@ func (b *officerBuilder) charts() []weekChart {
 		return b.cases(n, view.Query{Report: view.ReportFilter{OverrunIn: period, Charged: log.Officer}})
 	}
 
-	steps := b.chart(b.Tr("Steps, finished or not"), "", func(w report.OfficerWeek) ui.Figure {
+	steps := b.chart(b.Tr("Steps worked on, finished or not"), "", func(w report.OfficerWeek) ui.Figure {
 		return b.work(w.Steps, w.Worked.All, view.Query{Report: view.ReportFilter{WorkedIn: w.Week}})
 	})
 	if median := log.UnitMedianSteps; median != nil { // nil if the officer had no unit in the period

@@ -81,7 +81,7 @@ func TestRequestToVoidCaseTakesEffectOnlyAfterUnitHeadConfirms(t *testing.T) {
 		p.check(p.RunOnce(t.Context()))
 	}
 	page = p.get("an", "/cases/"+number)
-	if p.expect(page, http.StatusOK, "<q>Nhầm thủ tục</q>", "không tính vào báo cáo"); strings.Count(page.text, `class="act"`) != 1 {
+	if p.expect(page, http.StatusOK, "<q>Nhầm thủ tục</q>", "không tính vào các tỷ lệ"); strings.Count(page.text, `class="act"`) != 1 {
 		t.Error("the confirmation is not the only filled button")
 	}
 	if page = p.press("an", page, number, engine.Confirm, nil); strings.Contains(page.text, "<b>Kiểm tra") {

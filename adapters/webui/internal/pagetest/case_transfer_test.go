@@ -85,8 +85,8 @@ func TestCasePageListsEachPostponementWithItsOwnDate(t *testing.T) {
 		"The original due date was 23/11/2026",
 		"It was postponed because the case was transferred.",
 		`<details class="postponements">`, "Postponements (2)",
-		"17/11/2026 09:00, Transfer from Ward xa-a: due date postponed by 8 h of working time, recorded by the office alone.",
-		"18/11/2026 10:00, Transfer from Ward near: due date postponed by 8 h of working time, recorded by the office alone.")
+		"17/11/2026 09:00, Transfer from Ward xa-a: due date postponed by 8 h of working time, recorded by the office, with no outside confirmation.",
+		"18/11/2026 10:00, Transfer from Ward near: due date postponed by 8 h of working time, recorded by the office, with no outside confirmation.")
 }
 
 func TestTimelineOfTransferredCaseHasBarForEachPreviousWard(t *testing.T) {

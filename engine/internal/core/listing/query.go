@@ -301,7 +301,7 @@ func (b *builder) parseOrder() error {
 	case view.ByChange:
 		b.order = store.ByChange
 	default:
-		return errs.New(errs.ErrInvalid, "no sort order «%s»", string(query.Order)).
+		return errs.New(errs.ErrInvalid, "there is no sort order «%s»", string(query.Order)).
 			WithHint("choose urgency, opened, due or changed; for the latest first, add a minus sign, as in -opened")
 	}
 	b.descending = descending

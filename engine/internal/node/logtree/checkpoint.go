@@ -119,7 +119,7 @@ func (t *Trees) checkpointOfOriginal(ctx context.Context) (checkpoint.Signed, er
 
 	mismatch := &store.CorruptError{
 		District: t.District,
-		Why:      i18n.T("the copy does not match the checkpoint that came with it"),
+		Why:      i18n.T("this copy of the database does not match the checkpoint that came with it"),
 	}
 	stored, err := checkpoint.Parse(string(text))
 	if err != nil {
