@@ -129,7 +129,7 @@ func TestAnnouncedHolidaysAndSwappedWorkdaysCiteLegalBasis(t *testing.T) {
 }
 
 // The two versions differ by the swap of 23 and 28 November 2026 alone.
-func TestSwapCalendarDiffersOnlyBySwappedDays(t *testing.T) {
+func TestVietnam2026SwapCalendarDiffersFromNationalOneOnlyOnTwoSwappedDays(t *testing.T) {
 	without, with := load(t, "vietnam"), load(t, "vietnam-2026-swap")
 	var differ []string
 	for d := calendar.DateOf(2020, 1, 1); d.Year() <= 2030; d++ {

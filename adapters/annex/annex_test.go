@@ -229,7 +229,7 @@ func TestSaveRefusesToOverwriteProcedureFileWithDifferentContent(t *testing.T) {
 	}
 }
 
-func TestAnsweredWorksheetCanBeReimportedAndSavedInPlace(t *testing.T) {
+func TestProcedureWithoutTotalTimeIsWrittenOnceItsQuestionIsAnsweredInSavedWorksheet(t *testing.T) {
 	folder := t.TempDir()
 	worksheet := filepath.Join(folder, "w.csv")
 	report := imported(t, title+head+one+two)
@@ -250,7 +250,7 @@ func TestAnsweredWorksheetCanBeReimportedAndSavedInPlace(t *testing.T) {
 	}
 }
 
-func TestSaveRefusesAnnexFileAsWorksheetPath(t *testing.T) {
+func TestSaveRefusesToOverwriteSourceAnnexWithWorksheet(t *testing.T) {
 	folder := t.TempDir()
 	annex := filepath.Join(folder, "annex.csv")
 	must(t, os.WriteFile(annex, []byte(plain), 0o644))

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-func TestTheCatalogueIsLoadedFromAStore(t *testing.T) {
+func TestLoadCatalogueGivesImportTheProceduresPublishedInEngineStore(t *testing.T) {
 	ctx := t.Context()
 	eng, err := engine.Open(ctx, engine.Config{
 		Store:    memory.New(memory.Config{Virtual: true}),

@@ -141,7 +141,7 @@ func seeds(all uint64) uint64 {
 	return all
 }
 
-func TestImportRecoversKnownProceduresFromAnyTableLayout(t *testing.T) {
+func TestImportReadsSameProceduresWithoutQuestionsFromRandomlyGeneratedTableLayouts(t *testing.T) {
 	for seed := range seeds(120) {
 		known := []knownAnnex{communeAnnex, provinceAnnex}[seed%2]
 		layout := randomLayout(seed)

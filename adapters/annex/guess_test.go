@@ -39,7 +39,7 @@ func TestColumnKindIsInferredFromMajorityOfCells(t *testing.T) {
 	})
 }
 
-func TestRowsAreClassifiedAsStepsOrAlternatives(t *testing.T) {
+func TestTableRowsBecomeSequentialStepsAndLongestOfAlternativeRowsSetsTimeLimit(t *testing.T) {
 	const (
 		ifNew = "B2;Trường hợp mới: xét;Chuyên viên;2 ngày\n"
 		signs = "B3;Ký;Chủ tịch;0,5 ngày\n" + total

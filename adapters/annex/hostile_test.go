@@ -242,7 +242,7 @@ func TestWorksheetCellWithManyQuestionsIsCappedInSize(t *testing.T) {
 	}
 }
 
-func TestTableWithoutHeadingYieldsNoProcedure(t *testing.T) {
+func TestWorksheetTableWithoutColumnHeadingRowIsReportedAsLeftOut(t *testing.T) {
 	text := sheetHeading + marked(KindTitle, "1. Cấp phép (3 ngày)") + marked(KindStep, "Ký")
 	report, err := Read(t.Context(), []byte(text), Options{Lang: i18n.EN})
 	must(t, err)

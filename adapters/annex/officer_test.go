@@ -160,7 +160,7 @@ Tổng;;;7 ngày làm việc
 	compile(t, p)
 }
 
-func TestWorksheetEditThatDropsStepOrMovesDecisionRaisesQuestion(t *testing.T) {
+func TestWorksheetEditThatDropsStepOrMarksStepBeforeSigningAsDecisionRaisesQuestion(t *testing.T) {
 	const table = `1. Xác nhận lò gạch đã dỡ
 Bước;Công việc;Người làm;Thời gian
 B1;Nhận tờ khai;Bộ phận Một cửa;1 ngày
@@ -178,7 +178,7 @@ Tổng;;;5 ngày làm việc
 	equal(t, "a decision before the signature", questions(readAgain(t, report)), "decides [4]")
 }
 
-func TestAmendedAnnexReusesEarlierAnswers(t *testing.T) {
+func TestImportOfAmendedAnnexReusesEarlierAnswersAboutUnknownActorAndApplicantWait(t *testing.T) {
 	const table = `THỦ TỤC CẤP XÃ
 1. Đăng ký thuyền chở khách (Mã TTHC: 1.900072)
 Bước;Công việc;Người làm;Thời gian
@@ -280,7 +280,7 @@ func TestHeadingOverTwoTimeColumnsRaisesQuestionWhichApplies(t *testing.T) {
 	}
 }
 
-func TestIntermediateResultsWithSamePrefixStayDistinct(t *testing.T) {
+func TestIssuedDocumentsWhoseTitlesShareLongPrefixGetDistinctIdentifiers(t *testing.T) {
 	report := read(t, `1. Cho thuê ki-ốt
 Bước;Công việc;Người làm;Thời gian
 B1;Báo tiền thuê;Chuyên viên;1 ngày

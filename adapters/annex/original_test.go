@@ -84,7 +84,7 @@ func answerOriginal(report *annex.Report) {
 
 // The tests of the engine, the editor and the whole program import questions.csv in place of a real annex. The file
 // raises every kind of question except [annex.QuestionAmends], which needs a catalogue.
-func TestFixtureAnnexRaisesEveryQuestionKindThatNeedsNoCatalogue(t *testing.T) {
+func TestImportOfQuestionsCSVRaisesEveryQuestionKindExceptAmends(t *testing.T) {
 	content, err := os.ReadFile("testdata/questions.csv")
 	must(t, err)
 	report := read(t, content)
@@ -95,7 +95,7 @@ func TestFixtureAnnexRaisesEveryQuestionKindThatNeedsNoCatalogue(t *testing.T) {
 	equal(t, "parts left out", len(report.LeftOut), 0)
 }
 
-func TestSampleAnnexAsksFiveQuestions(t *testing.T) {
+func TestSampleAnnexImportRaisesFiveQuestionsAboutActorsTimeColumnAndTotalTime(t *testing.T) {
 	report, _ := readOriginal(t)
 
 	// The questions concern the division, its head, a step without an actor, the second column of times, and case 11.

@@ -326,7 +326,7 @@ func TestReimportKeepsManualCorrectionsOfVietnameseDiacritics(t *testing.T) {
 	r.wantNoChange(annex)
 }
 
-func TestReimportWithoutSecondPhaseRemovesWaitForApplicantBeforeIt(t *testing.T) {
+func TestReimportThatDropsSecondPhaseAlsoDropsWaitForApplicantBetweenPhases(t *testing.T) {
 	const (
 		firstPhase  = "I;Cấp thẻ tạm;;6 ngày\n"
 		secondPhase = "II;Đổi thẻ chính thức;;2 ngày\n" +
@@ -504,7 +504,7 @@ states:
 	}
 }
 
-func TestImportAmendsHandWrittenProcedure(t *testing.T) {
+func TestImportOverHandWrittenProcedureKeepsNamesOfMatchingSteps(t *testing.T) {
 	const byHand = `language: 1
 procedure: goats
 version: 3

@@ -54,7 +54,7 @@ func annexOf(rows ...string) string {
 	return annex
 }
 
-func TestRolesAreInferredFromSequenceOfActors(t *testing.T) {
+func TestOfficeAndRoleOfEachStepAreInferredFromActorsOfSurroundingSteps(t *testing.T) {
 	for _, c := range []struct{ actors, want string }{
 		{
 			"Trưởng phòng > Chuyên viên Phòng Kinh tế > Cơ quan thuế > Chuyên viên > Chủ tịch UBND xã",
@@ -91,12 +91,12 @@ func TestRolesAreInferredFromSequenceOfActors(t *testing.T) {
 	}
 }
 
-func TestUnnamedDepartmentIsNotMistakenForCommune(t *testing.T) {
+func TestActorFromUnnamedProvincialDepartmentInCommuneProcedureRaisesQuestion(t *testing.T) {
 	annex := annexOf("Xét;Công chức xã;1 ngày", "Ký;Lãnh đạo Sở;2 ngày") + total
 	check(t, imported(t, annex), begin+"officer(1 ngày) *signer(2 ngày)", "actor[4]")
 }
 
-func TestPhaseHeadingDoesNotChangeAdministrativeLevel(t *testing.T) {
+func TestCommunePhaseHeadingInsideTableLeavesNextProcedureAtProvinceLevel(t *testing.T) {
 	annex := "THỦ TỤC CẤP TỈNH\n" + title + head + one + "TẠI CẤP XÃ;;;2,5 ngày\n" + two + total + plain
 	if level := imported(t, annex).Procedures[1].Level; level != province {
 		t.Errorf("the procedure after the phase has the level %s", level)

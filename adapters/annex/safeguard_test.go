@@ -79,7 +79,7 @@ func TestProcedureIsNamedAfterItsTitleNotItsSerialNumber(t *testing.T) {
 	}
 }
 
-func TestLabelledLineThatMayHoldProcedureTitleRaisesQuestion(t *testing.T) {
+func TestSubjectLineBelowGenericProcedureTitleRaisesQuestionButCodeOrSectorLineDoesNot(t *testing.T) {
 	for lines, questions := range map[string]string{
 		"Quy trình số 11\nVề việc: Cấp thẻ\n":       "row",
 		"Quy trình nội bộ\nTên thủ tục: Cấp thẻ\n":  "row",
@@ -93,7 +93,7 @@ func TestLabelledLineThatMayHoldProcedureTitleRaisesQuestion(t *testing.T) {
 	}
 }
 
-func TestSameTitleWithDifferentHeaderLinesRaisesQuestion(t *testing.T) {
+func TestTableWithPublishedTitleButDifferentSubjectLineAsksWhetherItAmendsThatProcedure(t *testing.T) {
 	r := newRegistry(t)
 	annex := r.changed(goats, goatsTitle, "Quy trình nội bộ\nVề việc: Cấp thẻ\n")
 	r.publish(r.read(annex))
@@ -150,7 +150,7 @@ func TestOfficeNamedOnlyInAnotherTableGetsItsTitleFromThatTable(t *testing.T) {
 	r.wantNoChange(annex)
 }
 
-func TestErrorForSecondDecidingStepSuggestsLikelyCauses(t *testing.T) {
+func TestWorksheetErrorForTwoDecisionStepsSuggestsMissingTitleOrWrongRowOrder(t *testing.T) {
 	deciding := []string{"", "", "step", "", "", "x"}
 	_, err := ParseWorksheet([][]string{markColumns, deciding, deciding})
 	for _, want := range []string{"a procedure title is missing", "sort the rows by the column «line»"} {

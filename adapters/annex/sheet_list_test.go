@@ -87,7 +87,7 @@ Xây kè
 	wantParts(t, allTexts(report), "code: [1.900004]", "code: [1.900005]", "code: [1.900006]")
 }
 
-func TestDivisionOptionAppliesOnlyToRowsThatNameNoDivision(t *testing.T) {
+func TestDivisionOptionSetsStepOwnerOnlyForProcedureListRowsThatNameNoDivision(t *testing.T) {
 	list := printedHeading + digRow +
 		strings.Replace(fillRow, "Phòng Kinh tế", "UBND cấp xã", 1) + strings.Replace(dredgeRow, "Phòng Kinh tế", "", 1)
 	wantRows(t, readList(t, list, Options{}), "Đào giếng", "3: the row does not say which division", "4: the row does not say which division")
@@ -126,7 +126,7 @@ func TestProcedureListImportFiltersRowsByAdministrativeLevelColumn(t *testing.T)
 	wantRows(t, readList(t, list, Options{Level: province}), "Đào giếng, Nạo vét giếng", "3: the row's level is «Xã»")
 }
 
-func TestDittoRepeatsTheCellAbove(t *testing.T) {
+func TestDittoCellInProcedureListTakesValueOfCellAbove(t *testing.T) {
 	ditto := strings.NewReplacer("Không", "Như trên", "Phòng Kinh tế", "-nt-")
 	report := readList(t, printedHeading+ditto.Replace(digRow)+fillRow+ditto.Replace(dredgeRow), Options{})
 	wantRows(t, report, "Lấp giếng, Nạo vét giếng", "2: a cell refers to the row above")
@@ -215,7 +215,7 @@ func TestProcedureListWithTwoTitleColumnsIsRejectedWithExplanation(t *testing.T)
 		"2: the columns «Tên TTHC được thay thế» and «Tên TTHC thay thế» are of the same kind")
 }
 
-func TestListHeadingsMayTakeTwoRows(t *testing.T) {
+func TestProcedureListWithColumnHeadingsSpanningTwoRowsIsImported(t *testing.T) {
 	const (
 		grouped = "STT;Thông tin thủ tục;;Thời hạn giải quyết;Cơ quan thực hiện;Phí\n;Mã TTHC;Tên TTHC\n"
 		// The cells of a Word table repeat the text of the cell with which they are merged.
@@ -230,7 +230,7 @@ func TestListHeadingsMayTakeTwoRows(t *testing.T) {
 		"3: the columns «Thời hạn theo quy định» and «Thời hạn sau cắt giảm» are of the same kind")
 }
 
-func TestAnnexThatBeginsWithAListIsReadForItsSteps(t *testing.T) {
+func TestFileWithProcedureListFollowedByStepTableIsImportedFromStepTable(t *testing.T) {
 	report, err := Read(t.Context(), []byte(printedHeading+digRow+"\n"+goats), Options{Lang: i18n.EN})
 	must(t, err)
 	if report.Worksheet == nil {

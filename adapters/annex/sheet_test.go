@@ -87,7 +87,7 @@ func TestCatalogueSheetIsFoundBelowTitleInWorkbook(t *testing.T) {
 	wantParts(t, allTexts(checkSheet(t, []byte(book))), "dao-gieng-1-900003", "within: 2 giờ làm việc", "fee: 5000")
 }
 
-func TestInvalidRowIsSkippedAndReportedByNumber(t *testing.T) {
+func TestInvalidCatalogueSheetRowIsSkippedAndReportedWithRowNumberAndReason(t *testing.T) {
 	for row, want := range map[string]string{
 		"1.00008;A;;;Phòng Kinh tế;1 ngày":                 "all its digits",
 		"1.900077;A;;;Phòng Kinh tế;1 ngày":                "row 2 describes",
@@ -186,7 +186,7 @@ func TestImportOfOutdatedCatalogueRowWarnsThatNewerLegalDecisionIsDropped(t *tes
 	}
 }
 
-func TestSheetRowDeterminesRequiredDocuments(t *testing.T) {
+func TestOnlyDocumentsMarkedMandatoryInCatalogueRowAreRequiredByImportedProcedure(t *testing.T) {
 	r := newRegistry(t)
 	row := r.changed(goatsRow, "Đơn xin thẻ", "Đơn xin thẻ (bắt buộc)")
 	wantParts(t, r.publishRow(row).Text, "don_xin_the, anh_dan_de?]", "don_xin_the: Đơn xin thẻ\n")
@@ -229,7 +229,7 @@ func TestAnnexStepsReplaceDefaultStepsWithoutDuplicatingSeparationOfDutiesRule(t
 	}
 }
 
-func TestCatalogueSheetAddsDetailsToShippedProcedures(t *testing.T) {
+func TestCatalogueRowWithMatchingCodeAddsOptionalDocumentToBundledCommuneProcedure(t *testing.T) {
 	files, _ := filepath.Glob(testenv.Root(t) + "/procedures/catalogue/*.yaml")
 	completed := 0
 	for _, name := range files {
@@ -260,7 +260,7 @@ func TestTitleThatExtendsPublishedProcedureTitleRaisesQuestionWhetherItAmendsIt(
 	wantParts(t, r.publishRow("1.900077;Cấp thẻ").Text, "procedure: cap-the\n", "code: [1.900077]")
 }
 
-func TestImportAddsApplicantNameAndSeparationOfDuties(t *testing.T) {
+func TestImportedProcedureGetsApplicantNameFieldAndSeparationOfDutiesRule(t *testing.T) {
 	parts := []string{"  applicant_name:", "needs: [applicant_name?]", "not_by: kiem_dem_dan_de"}
 	r := newRegistry(t)
 	first := r.publish(r.read(goats)).Procedures[0]
@@ -287,7 +287,7 @@ func TestProcedureSectorIsReadFromHeadingAboveItsTable(t *testing.T) {
 	}
 }
 
-func TestTextBesideTimeLimitIsKeptOrRaisesQuestion(t *testing.T) {
+func TestCutOffHourBesideTimeLimitIsImportedAndUnrecognisedConditionRaisesQuestion(t *testing.T) {
 	for qualifier, want := range map[string]string{
 		" (nhận sau 15 giờ thì tính từ hôm sau)": QuestionTime,
 		" (trước 15h00)":                   QuestionTime,

@@ -64,7 +64,7 @@ func tidiedAnnexes(t testing.TB) []string {
 	return files
 }
 
-func TestSampleTidiedTablesImportAsExpectedProcedures(t *testing.T) {
+func TestSampleAnnexCSVTablesImportAsProceduresDescribedInCompanionJSONFiles(t *testing.T) {
 	files := tidiedAnnexes(t)
 	if len(files) == 0 {
 		t.Fatal("the real samples have no tidied tables")

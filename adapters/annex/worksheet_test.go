@@ -53,7 +53,7 @@ func TestWorksheetErrorNamesInvalidCell(t *testing.T) {
 	}
 }
 
-func TestAmbiguousTablesRaiseQuestions(t *testing.T) {
+func TestWrongTotalAmbiguousTimeLimitOrUnknownActorInTableRaisesQuestion(t *testing.T) {
 	const unknown = title + head + "B1;Đếm;Đầu mối;0,5 ngày\n" + two + total
 	checkAnnexes(t, map[string][]string{
 		"a sum that differs": {title + head + two + total, begin + "*signer(2,5 ngày)", "sum[4]"},
@@ -125,7 +125,7 @@ func TestReimportKeepsManuallySetRowKindsAndInfersTheRest(t *testing.T) {
 	})
 }
 
-func TestRowKeyIgnoresStepNumberButNotDuration(t *testing.T) {
+func TestWorksheetRowKeyChangesWithStepDurationButNotWithStepNumber(t *testing.T) {
 	keyOfStep := func(step string) string { return rowAt(t, imported(t, title+head+step+total), 3).Key }
 
 	key := keyOfStep("B2;Ký;Chủ tịch;0,5 ngày\n")

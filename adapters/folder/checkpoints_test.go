@@ -39,7 +39,7 @@ func treeOf(letters string, since int64) (tlog.Tree, checkpoint.Hashes) {
 	return tlog.Tree{N: n, Hash: must(tlog.TreeHash(n, read))}, checkpoint.Encode(proof)
 }
 
-func TestEachCheckpointIsVerifiedAgainstPreviousAndStored(t *testing.T) {
+func TestCheckpointArchiveReportsWhetherNewCheckpointExtendsOrContradictsStoredLog(t *testing.T) {
 	archive := folder.Checkpoints(t.TempDir())
 	received := time.Date(2026, 12, 3, 7, 0, 0, 0, time.UTC)
 	rounds := []struct {

@@ -315,7 +315,7 @@ func TestApplicantRoutesGiveSameAccessByLoginAsByReceiptCode(t *testing.T) {
 	}
 }
 
-func TestResultIsServedAsDownloadOnlyIfRequestedOnline(t *testing.T) {
+func TestApplicantDownloadsResultByLoginButNotByReceiptCodeUnlessOnlineDeliveryWasChosen(t *testing.T) {
 	w := newPortalFixture(t)
 	hoa := w.login("hoa")
 	opened := hoa.apply(t, "xa-p")
@@ -336,7 +336,7 @@ func TestResultIsServedAsDownloadOnlyIfRequestedOnline(t *testing.T) {
 	w.receipt(opened.Number, opened.Code).get(t, path).expect(http.StatusNotFound) // she did not choose an online result
 }
 
-func TestReceiptCodeCannotBeGuessed(t *testing.T) {
+func TestFiftyWrongReceiptCodesFromOneAddressLeadToStatus429(t *testing.T) {
 	w := newPortalFixture(t)
 	opened := w.login("hoa").apply(t, "xa-p")
 	holder := w.receipt(opened.Number, opened.Code)

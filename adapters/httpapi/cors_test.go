@@ -59,7 +59,7 @@ func FuzzParseOrigin(f *testing.F) {
 	})
 }
 
-func TestServerAcceptsConfiguredHostsAndDefaultsToItsLanguage(t *testing.T) {
+func TestUnknownHostGets421AndUnsupportedAcceptLanguageGetsConfiguredLanguage(t *testing.T) {
 	w := newFixture(t)
 	w.serve(t, httpapi.Config{PublicURL: "https://cases.example", Hosts: []string{"motcua.internal"}, Language: i18n.EN})
 	for _, c := range []struct {

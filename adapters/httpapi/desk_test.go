@@ -200,7 +200,7 @@ func (p *province) walk(t *testing.T, district, officer string, isDesk bool) (di
 	return diags
 }
 
-func TestEveryRouteEnforcesRightsOfReceivingDesk(t *testing.T) {
+func TestNoRouteLetsIntakeDeskOfAnotherDistrictSeeHiddenValuesOrCasesItDidNotReceive(t *testing.T) {
 	testenv.NeedFull(t)
 
 	var classified []string

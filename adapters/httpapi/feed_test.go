@@ -68,7 +68,7 @@ func (f feed) next(t testing.TB) (id int64, e view.Event) {
 
 // A subscriber gets each entry of its district once and in order, even across a
 // reconnect, and none of other districts.
-func TestFeedsResumeWithoutGap(t *testing.T) {
+func TestEventFeedDeliversEachEntryOfOwnDistrictOnceInOrderAcrossReconnect(t *testing.T) {
 	stop := make(chan struct{})
 	w := newFixture(t, stop)
 	server := httptest.NewServer(w)

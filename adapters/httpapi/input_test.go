@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestNumberAsJSONNumberOrStringIsSameCommand(t *testing.T) {
+func TestRequestResentWithLargeNumberAsStringInsteadOfJSONNumberIsTreatedAsReplay(t *testing.T) {
 	w := newFixture(t)
 	open := func(copies string) (opened view.CommandResult) {
 		body := `{"procedure": "extract", "key": "k", "input": {"requester": ["Đỗ Minh"], "reason": "", "copies": ` + copies + `}}`
@@ -26,7 +26,7 @@ func TestNumberAsJSONNumberOrStringIsSameCommand(t *testing.T) {
 	}
 }
 
-func TestOpenRequestAcceptsEventNamedInOptions(t *testing.T) {
+func TestCreateCaseAcceptsEventListedByOptionsEndpointAndRejectsOtherEventWith422(t *testing.T) {
 	w := newFixture(t)
 	var doc view.Options
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/options", `{"procedure": "extract"}`).expect(http.StatusOK, &doc)

@@ -74,7 +74,7 @@ func newAskingProvince(t *testing.T) (p *province, asking, confidential engine.R
 	return p, asking, confidential
 }
 
-func TestConsultedOfficeIsRefusedOnEveryRouteOfRequestingCase(t *testing.T) {
+func TestOfficeAskedForOpinionCanReadRequestButIsDeniedEveryRouteOfParentCase(t *testing.T) {
 	p, asking, confidential := newAskingProvince(t)
 	refs := []string{asking.Number, asking.Case, confidential.Number, confidential.Case}
 

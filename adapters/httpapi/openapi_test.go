@@ -259,7 +259,7 @@ func TestSchemaValidationCatchesInjectedErrors(t *testing.T) {
 
 // The tour covers only one small procedure and a case that is on time. This test covers the rest: every shipped
 // procedure, late and ended cases with findings, and empty lists.
-func TestUncommonResponsesMatchTheirSchemas(t *testing.T) {
+func TestResponsesForEmptyListsLateCasesAndBundledProceduresMatchOpenAPISchemas(t *testing.T) {
 	w := newFixture(t)
 	get := func(path string) response {
 		t.Helper()

@@ -32,7 +32,7 @@ func TestForwardedHeadersCountOnlyFromATrustedProxy(t *testing.T) {
 	}
 }
 
-func TestParsePublicURLAcceptsOnlyValidURLs(t *testing.T) {
+func TestParsePublicURLRejectsMissingSchemeQueryUserInfoAndUnsafePaths(t *testing.T) {
 	for address, want := range map[string]bool{
 		"https://a.example": true, "http://a.example:8/": true, "https://a.example/x/mot-cua/": true,
 		"a.example": false, "https://a.example//x": false, "https://a.example/x/..": false, "https://a.example/x?y": false,

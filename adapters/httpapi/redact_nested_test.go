@@ -9,7 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 )
 
-func TestInputIsRedactedInsideOtherQuotationMarks(t *testing.T) {
+func TestQueryValueInsideNestedQuotesIsRedactedFromErrorMessage(t *testing.T) {
 	c := &call{r: httptest.NewRequest("GET", "/?after=SECRET", nil), operation: &huma.Operation{}}
 	for _, message := range []string{`«kein «SECRET»»`, `"kein «SECRET»"`, `«kein "SECRET"»`} {
 		if got, _ := c.redact(message, nil); strings.Contains(got, "SECRET") {
@@ -18,7 +18,7 @@ func TestInputIsRedactedInsideOtherQuotationMarks(t *testing.T) {
 	}
 }
 
-func TestFilterFieldIsRedactedInErrors(t *testing.T) {
+func TestFilterFieldNameContainingQuoteMarksIsFullyRedactedFromErrorMessage(t *testing.T) {
 	const field = "a» SECRET «b"
 	c := &call{r: httptest.NewRequest("GET", "/?value="+url.QueryEscape(field+"=1"), nil), operation: &huma.Operation{}}
 	if got, _ := c.redact("no field «"+field+"»", nil); got != "no field …" {

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestCaseRunsToEndWithIdempotentCommandsAndConflictDetection(t *testing.T) {
+func TestCaseAPIReplaysRepeatedRequestAndRejectsCommandWithStaleETag(t *testing.T) {
 	w := newFixture(t)
 	var opened, again, moved view.CommandResult
 	var late wire.Problem
@@ -101,7 +101,7 @@ func TestTakingOverAnotherWardsCasesIsForbiddenWithoutBeingItsAdministrator(t *t
 	}
 }
 
-func TestErasureOptionsAgreeWithEraseCommand(t *testing.T) {
+func TestOptionsEndpointReportsFieldErasureAsPossibleExactlyWhenEraseCommandSucceeds(t *testing.T) {
 	w := newFixture(t)
 	a := w.open(t)
 	const erase = `{"event": "erase", "input": {"field": "applicant", "reason": "asked for"}}`
@@ -115,7 +115,7 @@ func TestErasureOptionsAgreeWithEraseCommand(t *testing.T) {
 	}
 }
 
-func TestAdministratorServingInAnotherWardCanLoadDistrictFile(t *testing.T) {
+func TestAdministratorOfTwoWardsCanUpdateSecondWardsConfigAndIsNamedInItsHistory(t *testing.T) {
 	w := newFixture(t)
 	file := strings.Replace(ward("xa-b", "An"), "head: an", "head: binh", 1)
 	w.send(t, "xa-a/chi", http.MethodPut, "/api/v1/districts/xa-b", file, "Content-Type", "application/yaml").expect(http.StatusOK)
@@ -126,7 +126,7 @@ func TestAdministratorServingInAnotherWardCanLoadDistrictFile(t *testing.T) {
 }
 
 // The next version renames a step, and makes a field searchable.
-func TestMigratedCasesFollowStateMapAndBecomeSearchable(t *testing.T) {
+func TestMigrateEndpointMovesCaseToRenamedStateAndIndexesNewlySearchableField(t *testing.T) {
 	w := newFixture(t)
 	opened, administrator := w.open(t), w.sessionHeader(t, "xa-a", "chi")
 	next := strings.NewReplacer("version: 1", "version: 2", "examine", "check", "type: integer", "type: integer, search: true")

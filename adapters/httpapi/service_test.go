@@ -53,7 +53,7 @@ func (w *fixture) loadOnline(t *testing.T, ward string) {
 // The test calls every route with a service token, acting for each kind of person. It does so for the service's own
 // case, a case of another procedure, and another district. Only the routes listed here may succeed, so a new route is
 // closed to services until somebody adds it.
-func TestServiceTokenIsRefusedOnEveryUnlistedRoute(t *testing.T) {
+func TestServiceTokenIsRefusedOnEveryRouteOutsideAllowlistForServices(t *testing.T) {
 	stopped := make(chan struct{})
 	close(stopped) // so that feeds end at once
 	w := newFixture(t, stopped)

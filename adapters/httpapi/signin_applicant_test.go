@@ -251,7 +251,7 @@ func TestTheDemoSignsASampleCitizenIn(t *testing.T) {
 }
 
 // If sign-ins queued behind a hanging provider, they would use up the limit on concurrent public requests.
-func TestSignInsDoNotWaitForEachOther(t *testing.T) {
+func TestConcurrentApplicantSignInsReachSlowOpenIDProviderInParallel(t *testing.T) {
 	var arrived sync.WaitGroup
 	arrived.Add(2)
 	var met atomic.Int32

@@ -115,7 +115,7 @@ func (p *provider) authorise(t *testing.T, b *browser) string {
 	return "/sign-in/openid/back?code=once&state=" + p.granted.Get("state")
 }
 
-func TestAnIdentityProviderSignsPeopleIn(t *testing.T) {
+func TestOfficerSignsInThroughOpenIDProviderWithDiscoveredOrConfiguredEndpoints(t *testing.T) {
 	w := newFixture(t)
 	w.load(t, replaced(ward("xa-c", "Trần An"), "{name: Lê Thị Bình,", "{name: Lê Thị Bình, login: binh@xa-c.example,"))
 	people, err := signin.New(w.Engine, signin.Config{})

@@ -45,7 +45,7 @@ func TestStandardWebhooksLibraryAcceptsSignature(t *testing.T) {
 	}
 }
 
-func TestOnlyPublicAddressesAreReached(t *testing.T) {
+func TestSenderRejectsPrivateAddressesOutsideAllowlistAndPlainHTTPToPublicOnes(t *testing.T) {
 	s := NewSender([]netip.Prefix{netip.MustParsePrefix("10.1.0.0/16")})
 	for want, hosts := range map[error]string{
 		nil: "8.8.8.8 [2606:4700::1111] [::ffff:8.8.8.8] 10.1.2.3 [::ffff:10.1.2.3] example.org",
@@ -161,7 +161,7 @@ func TestSendClassifiesStatusAsRejectedOrRetryable(t *testing.T) {
 	}
 }
 
-func TestAProxyLeadsOnlyToPublicAddresses(t *testing.T) {
+func TestSendThroughProxyRefusesHostThatResolvesToPrivateAddress(t *testing.T) {
 	receiver := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Connection", "close") }))
 	defer receiver.Close()
 	var tunnels atomic.Int32

@@ -43,7 +43,7 @@ func (f *fixture) paddedWorkbook(sheets, rows int) string {
 	return out.String()
 }
 
-func TestSizeLimitAppliesToWholeUpload(t *testing.T) {
+func TestUploadIsRefusedAsTooLargeWhenItsFilesAndSheetsTogetherExceedSizeLimit(t *testing.T) {
 	f := newFixture(t)
 	mergedText := "<table><tr><td>Code<td>Login<tr><td rowspan=9999>" + strings.Repeat("a", maxCellBytes) +
 		strings.Repeat("<tr>", 5000) + "</table>"
@@ -68,7 +68,7 @@ func TestSizeLimitAppliesToWholeUpload(t *testing.T) {
 	f.expectDistricts("tinh")
 }
 
-func TestLargeProvinceFitsWithinSizeLimit(t *testing.T) {
+func TestSheetsWith200DistrictsAnd40000OfficersAreReadWithinSizeLimit(t *testing.T) {
 	const officer = "17611,can.bo.%d,Nguyễn Thị Thu Hà,Phòng Văn hóa - Xã hội,officer\n"
 	rows := readBook([]source.File{
 		{Name: "a", Text: []byte("Code,Title\n" + numbered("%d,Xã Tân An\n", 200))},

@@ -181,7 +181,7 @@ func (f *fixture) expectRefusal(sheets []string, want ...string) {
 	}
 }
 
-func TestLoadToleratesVariationsInSheetFormat(t *testing.T) {
+func TestLoadGivesSameResultWithEnglishHeadingsSemicolonsTitleRowsOrExtraColumns(t *testing.T) {
 	english := strings.NewReplacer("Mã cơ quan", "CODE", "Tên cơ quan", "Title", "Cấp", "Cấp / Level", "Nhóm", "Classes",
 		"Tài khoản", "Login", "Họ và tên", "Name", "Đơn vị", "Unit", "Vai trò", "Roles")
 	for name, change := range map[string]func(string) string{
@@ -228,7 +228,7 @@ func TestBlankWorkbookCanBeFilledInAndLoaded(t *testing.T) {
 	f.expectSample()
 }
 
-func TestRolesAreWrittenAndShownByTitle(t *testing.T) {
+func TestStaffSheetAcceptsRoleDisplayTitlesAndUnknownRoleErrorListsValidTitles(t *testing.T) {
 	f := newFixture(t)
 	f.loadFile(strings.Replace(provinceFile, "signer: ubnd", "signer: ubnd, van_thu: ubnd", 1))
 	const districts, headings = "Code,Title\n4,Xã Tân An\n", "Code,Login,Name,Unit,Roles\n"

@@ -17,7 +17,7 @@ import (
 )
 
 // The path from each stalled write to a Prometheus alert is tested in cmd/internal/server, by ./test.sh alerts.
-func TestDatabaseAlertsAreRaisedWithoutUserRequests(t *testing.T) {
+func TestAlertsReportsDatabaseProblemsSuchAsHeldDistrictLockWhileStoreIsIdle(t *testing.T) {
 	cluster := pgtest.OwnCluster(t)
 	db := sqlx.MustOpen("postgres", cluster.Address("postgres"))
 	defer db.Close()

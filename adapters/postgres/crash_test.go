@@ -47,10 +47,10 @@ func work(t *testing.T, s *Store, district string, wins *atomic.Int64) (w caller
 	}
 }
 
-// TestACrashLosesNothingAcknowledged crashes the server under load several times. Acknowledged
+// TestAcknowledgedCommitsSurviveDatabaseServerCrashUnderLoad crashes the server under load several times. Acknowledged
 // changes survive, resending resolves unknown outcomes, the log has no gap, and the open store
 // keeps working.
-func TestACrashLosesNothingAcknowledged(t *testing.T) {
+func TestAcknowledgedCommitsSurviveDatabaseServerCrashUnderLoad(t *testing.T) {
 	pgtest.Start(t) // skips where there is no PostgreSQL
 	if os.Getenv(pgtest.EnvDSN) != "" {
 		t.Skip("the server is not this test's to crash")

@@ -114,7 +114,7 @@ func TestHealthWarnsIfOtherSessionsAreInvisible(t *testing.T) {
 	}
 }
 
-func TestNonStandardTableAndRoleSettingsProduceWarnings(t *testing.T) {
+func TestWarningsReportChangedTableFillfactorAndPlannerSettingsOfDatabaseRole(t *testing.T) {
 	own := address(fresh(t, false))
 	member := login(t, own, "in role motcua_app", "alter role $ set enable_nestloop = off")
 	if err := pgtest.Exec(own, "alter table motcua.cases reset (fillfactor); alter table motcua.district set (fillfactor = 100)"); err != nil {

@@ -42,7 +42,7 @@ func TestMultiDistrictBatchFailsFastWithoutWritingIfOneDistrictIsLocked(t *testi
 	}
 }
 
-func TestPollingLeaseDoesNotWaitForDistrictLock(t *testing.T) {
+func TestRequestForLeaseHeldByAnotherNodeReturnsErrFencedWithoutWaitingForDistrictLock(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")
 	if _, err := s.Lease(ctx, "d1", uuid.New(), time.Minute); err != nil {
@@ -56,7 +56,7 @@ func TestPollingLeaseDoesNotWaitForDistrictLock(t *testing.T) {
 	})
 }
 
-func TestDueReturnsIDOfUnreadableRowWithoutBlockingOthers(t *testing.T) {
+func TestListOfDueCasesIncludesIDOfCorruptRowAndStillReturnsHealthyRows(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")
 	ids := []uuid.UUID{uuid.Must(uuid.NewV7()), uuid.Must(uuid.NewV7())}
@@ -76,7 +76,7 @@ func TestDueReturnsIDOfUnreadableRowWithoutBlockingOthers(t *testing.T) {
 	}
 }
 
-func TestLoadAndDistrictsTolerateDamagedColumn(t *testing.T) {
+func TestCorruptColumnAffectsOnlyItsOwnCaseAndIsReportedUnlessItIsDerivedData(t *testing.T) {
 	const zeroID = "'00000000-0000-0000-0000-000000000000'"
 	isReported := map[string]bool{
 		"cases set at = 'infinity'":          true,

@@ -65,7 +65,7 @@ func try(c Config) error {
 	return err
 }
 
-func TestOpenDistinguishesMissingForeignAndNewerDatabases(t *testing.T) {
+func TestOpenReturnsDistinctErrorsForMissingSchemaOtherApplicationsSchemaAndNewerSchema(t *testing.T) {
 	bare := pgtest.Start(t)
 	if err := try(Config{URL: bare}); !errors.Is(err, store.ErrMissing) {
 		t.Errorf("no schema: %v, want missing", err)
@@ -106,7 +106,7 @@ func TestOpenDistinguishesMissingForeignAndNewerDatabases(t *testing.T) {
 
 // The test detects writes by the transaction ID counter, which even a rolled-back write advances. The server is private
 // to the test, so nothing else advances the counter.
-func TestAnIncompatibleDatabaseGetsNoWrite(t *testing.T) {
+func TestOpenRejectsIncompatibleSchemaWithErrEditionAndWritesNothing(t *testing.T) {
 	owner := pgtest.OwnCluster(t, "autovacuum_naptime = 1d").Address("postgres")
 	must(t, try(Config{URL: owner, Mode: Create}))
 	member := login(t, owner, "in role motcua_app")
@@ -149,7 +149,7 @@ func TestSeveralNodesMayOpenAnEmptyDatabaseAtOnce(t *testing.T) {
 	wg.Wait()
 }
 
-func TestOwnerMigratesThenRunsAsApplicationRole(t *testing.T) {
+func TestStoreOpenedAsDatabaseOwnerSwitchesToApplicationRoleThatCannotAlterJournal(t *testing.T) {
 	bare := pgtest.Start(t)
 	u, _ := url.Parse(bare)
 	owner := login(t, bare, "createrole", "alter database "+strings.TrimPrefix(u.Path, "/")+" owner to $", "grant motcua_app to $ with admin option")
@@ -177,7 +177,7 @@ func TestOwnerMigratesThenRunsAsApplicationRole(t *testing.T) {
 	}
 }
 
-func TestAnOwnerWhoMayNotCreateRolesIsToldWhatToAskFor(t *testing.T) {
+func TestOpenAsDatabaseOwnerWithoutCreateRoleFailsWithErrorNamingRequiredGrant(t *testing.T) {
 	bare := pgtest.Start(t)
 	u, _ := url.Parse(bare)
 	owner := login(t, bare, "", "alter database "+strings.TrimPrefix(u.Path, "/")+" owner to $")
@@ -273,7 +273,7 @@ func refusal(t *testing.T, c Config, name, value string) {
 	}
 }
 
-func TestEachServerSettingRuleRefusesItsViolation(t *testing.T) {
+func TestServerSettingsCheckRefusesEachUnsafeValueSuchAsFsyncOff(t *testing.T) {
 	now := time.Now()
 	good := func() facts {
 		f := facts{"synchronous_standby_names": "", "server_version_num": "150020", "synchronous_commit of a role": "on"}
@@ -371,7 +371,7 @@ func TestCompleteURLAddsSafeConnectionDefaults(t *testing.T) {
 }
 
 // The driver also takes the server from hostaddr and from the environment.
-func TestAServerOutsideTheHostOfTheURLNeedsTLS(t *testing.T) {
+func TestRemoteServerSetByHostaddrOrEnvironmentDefaultsToSSLModeVerifyFull(t *testing.T) {
 	for _, tt := range []struct{ url, host, hostaddr, want string }{
 		{url: "postgres:///d?hostaddr=10.0.0.5", want: "verify-full"},
 		{url: "postgres://localhost/d", hostaddr: "10.0.0.5", want: "verify-full"},

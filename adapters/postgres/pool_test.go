@@ -162,7 +162,7 @@ func TestWarnsIfApplicationTablesWouldBeCreatedInEngineSchema(t *testing.T) {
 }
 
 // The whole suite takes some seconds for each driver, so it runs only with the crash tests.
-func TestStoreInBorrowedPoolPassesSuiteDuringCrashTests(t *testing.T) {
+func TestStoreOnCallerSuppliedPoolPassesConformanceSuiteWithBothDriversInCrashTestRun(t *testing.T) {
 	if os.Getenv("MOTCUA_CRASH_ROUNDS") == "" {
 		t.Skip("runs with ./test.sh crash")
 	}
@@ -182,7 +182,7 @@ func TestStoreInBorrowedPoolPassesSuiteDuringCrashTests(t *testing.T) {
 	}
 }
 
-func TestApplicationCallbackRunsWithOnlyItsOwnPrivileges(t *testing.T) {
+func TestCommitWithCallbackObeysCallersRowSecurityAndCannotDeleteJournal(t *testing.T) {
 	owner := fresh(t, false)
 	enrol(t, owner, "d1")
 	address := login(t, address(owner), "in role motcua_app", `create table public.payment (tenant text); grant all on public.payment to $;

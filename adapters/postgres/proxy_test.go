@@ -93,9 +93,9 @@ func TestBareDriverExecutesStatementTwiceWhenConnectionIsCut(t *testing.T) {
 	})
 }
 
-// TestOutcomeIsRecoverableAfterConnectionCutDuringCommit cuts the connection during COMMIT. The store uses an explicit
+// TestRetryAfterConnectionCutDuringCommitAppliesChangeExactlyOnce cuts the connection during COMMIT. The store uses an explicit
 // transaction when it retries a batch one change at a time.
-func TestOutcomeIsRecoverableAfterConnectionCutDuringCommit(t *testing.T) {
+func TestRetryAfterConnectionCutDuringCommitAppliesChangeExactlyOnce(t *testing.T) {
 	direct := fresh(t, false)
 	enrol(t, direct, "d1")
 	p := startProxy(t, address(direct))

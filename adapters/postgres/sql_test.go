@@ -331,7 +331,7 @@ func TestCommitFunctionRejectsIsolationLevelsAboveReadCommitted(t *testing.T) {
 	}
 }
 
-func TestSchemaFollowsIndexAndSecurityRules(t *testing.T) {
+func TestDistrictTablesHaveRowSecurityAndIndexesThatStartWithDistrictID(t *testing.T) {
 	s := fresh(t, false)
 	var indexes []struct{ Table, Index, First string }
 	if err := s.db.Select(&indexes, `select t.relname as table, i.relname as index, a.attname as first

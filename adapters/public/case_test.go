@@ -58,7 +58,7 @@ func TestCasePageShowsDelayApologyWithNewPromisedDate(t *testing.T) {
 	minh.click(shown, "Giấy tiếp nhận").expect(http.StatusOK, "23/11/2026").expectNone("26/11")
 }
 
-func TestFeeRequestIsShownWithoutForm(t *testing.T) {
+func TestCasePageShowsFeeAmountAndPaymentDeadlineButOffersNoOnlineAction(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	f.transition(receipt.Number, "an", "charge", input{"fee_due": 75000})
@@ -277,7 +277,7 @@ func newFixtureWithTwoAsks(t *testing.T) (f *fixture, number string) {
 	return f, number
 }
 
-func TestSupplementGoesOnlyToChildCaseThatRequestedIt(t *testing.T) {
+func TestUploadedExtraDocumentResumesOnlyChildCaseThatRequestedIt(t *testing.T) {
 	f, number := newFixtureWithTwoAsks(t)
 	minh := f.visit("")
 	both := minh.scan(f.receiptOf(number)).expect(http.StatusOK, "tầng một", "tầng hai", "Sơ đồ lối thoát nạn", "hết thứ tư 16/12")

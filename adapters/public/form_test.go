@@ -105,7 +105,7 @@ func TestResubmittedApplicationIsFiledOnce(t *testing.T) {
 	f.expectCases(1)
 }
 
-func TestApplicationOverDailyLimitKeepsFormInput(t *testing.T) {
+func TestEleventhApplicationInOneDayGets429AndFormKeepsUploadedFile(t *testing.T) {
 	f := newFixture(t)
 	hoa := f.visit("hoa")
 	for range 10 { // reviewing the answers does not count towards the limit
@@ -115,7 +115,7 @@ func TestApplicationOverDailyLimitKeepsFormInput(t *testing.T) {
 	f.expectCases(10)
 }
 
-func TestFilesAreAddedOneByOneAndRemoved(t *testing.T) {
+func TestApplicantCanAddAndRemoveFilesOnFormAndOnlyRemainingOnesAreSubmitted(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	f.askForDrawing(receipt.Number)
@@ -141,7 +141,7 @@ func TestFilesAreAddedOneByOneAndRemoved(t *testing.T) {
 	minh.open(form.url.Path).expect(http.StatusOK, "không cần làm gì")
 }
 
-func TestNoMoreFilesAreStoredThanADocumentCanHave(t *testing.T) {
+func TestFormRejects61stFileForOneDocumentAndKeepsEarlierFiles(t *testing.T) {
 	hoa := newFixture(t).visit("hoa")
 	files := append(slices.Repeat([]file{requestFile}, 60), file{"file.request", "thừa.pdf", pdf})
 	got := hoa.press(hoa.filledApplication(), "Xem lại", files...)
@@ -161,7 +161,7 @@ func TestRejectedFileKeepsRestOfFormInput(t *testing.T) {
 	}
 }
 
-func TestAnotherPersonsUploadIsRefused(t *testing.T) {
+func TestApplicationReferringToFileUploadedByAnotherApplicantIsRefused(t *testing.T) {
 	f := newFixture(t)
 	f.visit("minh").press(f.visit("hoa").checkApplication(), "Nộp hồ sơ").expect(http.StatusUnprocessableEntity)
 	f.expectCases(0)
@@ -202,7 +202,7 @@ func TestOversizedFormIsNotReadInFull(t *testing.T) {
 	f.visit("hoa").post(permitOffer+"/apply", parts).expect(http.StatusUnprocessableEntity, "không đến nơi đầy đủ")
 }
 
-func TestAnotherSiteCannotSendAForm(t *testing.T) {
+func TestCrossSiteFormSubmissionGets403AndCreatesNoCase(t *testing.T) {
 	f := newFixture(t)
 	hoa := f.visit("hoa")
 	checking := hoa.checkApplication()

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-func TestWardPageListsProceduresWithLimitsFeesAndDocuments(t *testing.T) {
+func TestWardPageListsProceduresWithTimeLimitsFeesAndRequiredDocuments(t *testing.T) {
 	anybody := newFixture(t).visit("")
 	home := anybody.open("/public")
 	home.expect(http.StatusOK, "Phường An Hòa", "Cấp giấy phép sửa chữa nhà", "5 ngày làm việc", "75.000 đồng", "Đơn đề nghị; Bản vẽ")
@@ -27,7 +27,7 @@ func (f *fixture) addWards(count int) {
 	}
 }
 
-func TestOneOfManyWardsIsFoundWithoutAccents(t *testing.T) {
+func TestSearchFindsWardsAndProceduresByNameTypedWithoutAccents(t *testing.T) {
 	f := newFixture(t)
 	f.addWards(5)
 	anybody := f.visit("")
@@ -63,7 +63,7 @@ func TestApplyingOnlineRequiresWardOptInAndIdentityProvider(t *testing.T) {
 	}
 }
 
-func TestNobodyAppliesAnonymously(t *testing.T) {
+func TestAnonymousVisitorWhoTriesToApplyIsSentToSignInAndNoCaseIsCreated(t *testing.T) {
 	f := newFixture(t)
 	anybody := f.visit("")
 	redirected := anybody.send(http.MethodGet, permitOffer+"/apply", "", nil).expect(http.StatusSeeOther)

@@ -72,7 +72,7 @@ func TestReceiptCodeGuessesAreRateLimited(t *testing.T) {
 
 // The lookup accepts the case number as the receipt prints it and as people type it. All spellings share one limit on
 // guesses.
-func TestLookupAcceptsAnySpellingOfCaseNumberWithoutExtraGuesses(t *testing.T) {
+func TestLookupAcceptsVariantSpellingsOfCaseNumberAndAllShareOneLimitOnCodeGuesses(t *testing.T) {
 	f := newFixture(t)
 	receipt := f.receive("Đỗ Minh")
 	tries := 0
@@ -133,7 +133,7 @@ func TestCrossSiteRequestCannotReplaceReceiptCookie(t *testing.T) {
 	minh.press(asked, "Xem hồ sơ").expect(http.StatusOK, planted.Number, "Cấp giấy phép")
 }
 
-func TestStrangerCannotAccessCase(t *testing.T) {
+func TestVisitorWithoutApplicantsLoginOrReceiptGets404ForCaseItsActionsAndDocuments(t *testing.T) {
 	f := newFixture(t)
 	hoa := f.visit("hoa")
 	number := hoa.apply().number()

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestAuditFiguresIncludeAnOfficeThatOnlyGivesOpinions(t *testing.T) {
+func TestAuditTextListsAndTotalsOverdueWorkOfDistrictWithNoCasesOfItsOwn(t *testing.T) {
 	text := auditText(auditview.Audit{Figures: []auditview.AuditFigures{
 		{District: "ward", Cases: 8, Open: 1, Overdue: 1, Due: 7, OnTime: 3},
 		{District: "department", Overdue: 1},
@@ -77,7 +77,7 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 	}
 }
 
-func TestAuditSummaryExplainsWhySampleExceedsTable(t *testing.T) {
+func TestAuditSummaryExplainsWhyFindingCountsMoreUnconfirmedOnTimeCasesThanTable(t *testing.T) {
 	promises := map[casefile.OriginalDueStatus]int64{casefile.OriginalDueUnconfirmed: 18}
 	audit := auditview.Audit{
 		Figures:  []auditview.AuditFigures{{District: "ward", OriginalDues: promises}},

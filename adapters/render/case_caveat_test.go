@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestEveryTextRenderingOfCaseIncludesCaveat(t *testing.T) {
+func TestCaveatOnCaseOutcomeAppearsInTextOfCommandResultDetailOptionsAndList(t *testing.T) {
 	now := new(time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC))
 	c := view.Case{Number: "ward-260302-0001", Outcome: new("done"), Ended: now, Received: now, Caveat: "The answer was withdrawn"}
 	for _, response := range []any{

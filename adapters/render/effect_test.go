@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestChangePreviewFor130WardsFitsOnOneScreen(t *testing.T) {
+func TestConfigChangePreviewGroupsDistrictsWithIdenticalChangesIntoOneSummary(t *testing.T) {
 	effect := admin.Effect{IsDryRun: true}
 	for i := 1; i <= 130; i++ {
 		due := admin.RecomputedDue{Case: fmt.Sprint(i), Number: fmt.Sprint("N", i), Message: "Later"}
@@ -44,7 +44,7 @@ func TestChangePreviewFor130WardsFitsOnOneScreen(t *testing.T) {
 	}
 }
 
-func TestWithdrawalPreviewCountsOpenCasesAcrossVersions(t *testing.T) {
+func TestProcedureWithdrawalPreviewSumsOpenCasesOfAllVersions(t *testing.T) {
 	effect := admin.Effect{Districts: []admin.DistrictEffect{
 		{Versions: []admin.VersionChange{{Title: "Permit", From: 1, OpenCases: 2}}},
 		{Versions: []admin.VersionChange{{Title: "Permit", From: 2, OpenCases: 3}}},

@@ -10,7 +10,7 @@ import (
 )
 
 // An outage must not read as if there were nothing to list.
-func TestEmptyListNamesDistrictsWhoseDataCouldNotBeRead(t *testing.T) {
+func TestEmptyCaseOrDistrictListWarnsOfDistrictWhoseDataCouldNotBeRead(t *testing.T) {
 	asOf := view.AsOf{Missing: view.Missing{{District: "ward", Title: "Ba Dinh"}}}
 	for name, response := range map[string]any{
 		"cases":     view.Cases{AsOf: asOf},

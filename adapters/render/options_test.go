@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestOpenCaseWithoutOptionsIsNotShownAsEnded(t *testing.T) {
+func TestOpenCaseWithNoAvailableActionsIsRenderedAsNothingToDoRatherThanEnded(t *testing.T) {
 	if got := render.Text(view.Options{}, i18n.EN); got != "There is nothing to do.\n" {
 		t.Errorf("an open case: %q", got)
 	}

@@ -23,7 +23,7 @@ func compile(name string, text []byte) (view.Procedure, bool) {
 }
 
 // After any edit of a file, the diff reports a difference if and only if the hashes differ.
-func TestDiffReportsChangeIfAndOnlyIfHashesDiffer(t *testing.T) {
+func TestProcedureDiffReportsChangeIfAndOnlyIfProcedureHashesDiffer(t *testing.T) {
 	all := map[string]view.Procedure{}
 	for _, name := range procedures.Names() {
 		text, _ := procedures.Load(name)
@@ -70,7 +70,7 @@ func TestDiffReportsChangeIfAndOnlyIfHashesDiffer(t *testing.T) {
 	}
 }
 
-func TestDiffReportsChangedOfficeTitle(t *testing.T) {
+func TestProcedureDiffReportsRenamedOfficeForItsRoleAndEachOfItsStates(t *testing.T) {
 	text, _ := procedures.Load("record-answer")
 	before, _ := compile("p", text)
 	after, _ := compile("p", []byte(strings.Replace(string(text), "| Commune police", "| Provincial police", 1)))
@@ -85,7 +85,7 @@ func TestDiffReportsChangedOfficeTitle(t *testing.T) {
 	}
 }
 
-func TestDiffReportsChangedLevelAndDecision(t *testing.T) {
+func TestProcedureDiffReportsChangedGovernmentLevelAndLegalDecisionNumber(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlevel: commune\nlegal: {basis: [Luật], decision: 12/QĐ-UBND}\n" +
 		"follows: one-stop-3\nwithin: 3 ngày\nsteps: {a: {owner: officer, duty: Examine, decides: true}}\n"
 	before, _ := compile("p", []byte(file))
@@ -96,7 +96,7 @@ func TestDiffReportsChangedLevelAndDecision(t *testing.T) {
 	}
 }
 
-func TestDiffReportsEveryChangedFormKey(t *testing.T) {
+func TestProcedureDiffReportsEachChangedSettingOfFormFieldsAndDocuments(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\n" +
 		"documents: {plan: {title: Plan}}\ndata: {plot: {type: string, title: Plot}}\n" +
 		"within: 3 ngày\nsteps: {a: {owner: officer, duty: Examine, decides: true}}\n"
@@ -130,7 +130,7 @@ func TestDiffReportsChangedStepOwnerRoleEvenIfDisplayedTextIsSame(t *testing.T) 
 	}
 }
 
-func TestDiffListsChangedDecidingStepFirst(t *testing.T) {
+func TestProcedureDiffListsChangeOfWhichStepDecidesCaseBeforeOtherChanges(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
 		"steps: {a: {owner: officer, duty: Examine}, b: {owner: signer, duty: Submit}, c: {owner: officer@tinh, duty: Approve}}\n"
 	decidedBy := func(duty string) []byte { return []byte(strings.Replace(file, duty, duty+", decides: true", 1)) }
@@ -147,7 +147,7 @@ func TestDiffListsChangedDecidingStepFirst(t *testing.T) {
 	}
 }
 
-func TestDiffDescribesOpinionInWords(t *testing.T) {
+func TestProcedureTextAndDiffDescribeConsultationInWordsWithoutGeneratedIdentifier(t *testing.T) {
 	text, _ := procedures.Load("house-construction-permit")
 	before, _ := compile("permit", text)
 	after, _ := compile("permit", []byte(strings.Replace(string(text), "fire_police, within: 12 days, silence: agrees", "fire_police, within: 9 days", 1)))
@@ -162,7 +162,7 @@ func TestDiffDescribesOpinionInWords(t *testing.T) {
 	}
 }
 
-func TestDiffElidesOnlyWholeItems(t *testing.T) {
+func TestProcedureDiffOmitsUnchangedListItemsButNeverSplitsTextAtSemicolon(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nfee: Free; copies cost 5\n" +
 		"legal: {basis: [Law A, Law B; article 1]}\nfollows: one-stop-3\nwithin: 3 ngày\n" +
 		"steps: {a: {owner: officer, duty: Examine, decides: true}}\n"
@@ -182,7 +182,7 @@ func TestDiffElidesOnlyWholeItems(t *testing.T) {
 	}
 }
 
-func TestDiffReportsOnlyChangedLimitOfTimeBudget(t *testing.T) {
+func TestProcedureDiffShowsOnlyChangedBranchOfConditionalTimeLimit(t *testing.T) {
 	const file = "language: 1\nprocedure: p\nversion: 1\ntitle: P\nlegal: {basis: [Luật]}\nfollows: one-stop-3\n" +
 		"data: {floors: {type: integer, title: Floors}}\nwithin: [{when: data.floors > 2, within: 9 days}, 5 days]\n" +
 		"steps: {a: {owner: officer, duty: Examine, decides: true}}\n"
@@ -199,7 +199,7 @@ func TestDiffReportsOnlyChangedLimitOfTimeBudget(t *testing.T) {
 	}
 }
 
-func TestDiffReportsChangesAtAnotherOffice(t *testing.T) {
+func TestProcedureDiffReportsEachChangeToStepsPerformedByAnotherOffice(t *testing.T) {
 	const (
 		search = "      search: {duty: Search, within: 1 working day}\n"
 		sign   = "      sign: {duty: Sign, owner: head}\n"
@@ -254,7 +254,7 @@ func TestDiffNamesIssuedDocumentByTitle(t *testing.T) {
 	}
 }
 
-func TestDiffDoesNotReportFirstStepTitleAsRename(t *testing.T) {
+func TestProcedureDiffShowsTitleGivenToUntitledStepAsAdditionRatherThanRename(t *testing.T) {
 	gained := render.Difference{
 		Change: render.DifferenceChanged, Path: "states.check.title", Of: "Checking", What: "title", Is: "Checking",
 	}

@@ -22,7 +22,7 @@ func TestDropDownChoicesFitExcelLimitAndAreNotFormulas(t *testing.T) {
 	}
 }
 
-func TestLongTextSpansAdjacentEmptyCells(t *testing.T) {
+func TestLongSpreadsheetTextIsMergedAcrossAdjacentEmptyCells(t *testing.T) {
 	sheet := TextSheet{Name: "a", Columns: []TextColumn{{Width: 10}, {Width: 10}, {Width: 10}, {Width: 10}, {Width: 10, StopsSpans: true}}}
 	short, long := strings.Repeat("a", 15), strings.Repeat("a", 100)
 	for name, c := range map[string]struct {

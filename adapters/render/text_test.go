@@ -44,7 +44,7 @@ type greeting struct{}
 
 func (*greeting) Text(lang i18n.Lang) string { return i18n.Text{VI: "chào", EN: "hello"}.In(lang) }
 
-func TestTextOfRendersSupportedValuesAndRejectsOthers(t *testing.T) {
+func TestTextOfReturnsTextForRenderableValuesAndFalseForNilOrUnknownTypes(t *testing.T) {
 	receipt := view.ReceiptCode{Number: "0001", Code: "ABCDEFGH"}
 	for _, c := range []struct {
 		value any

@@ -154,7 +154,7 @@ func TestTimelineSVGMatchesGoldenFiles(t *testing.T) {
 	}
 }
 
-func TestTimelineFactsDescribeDrawingInText(t *testing.T) {
+func TestTimelineFactsListHoursPerUnitReturnsDueDateAndEachStepAsText(t *testing.T) {
 	j := loop(national(t))
 	facts := render.TimelineFacts(&j.Timeline, j.cal, i18n.EN)
 	want := []string{

@@ -42,7 +42,7 @@ func readAll(s *Store, cases []uuid.UUID) (e everything, err error) {
 	return e, nil
 }
 
-func TestEveryAlteredColumnIsDetected(t *testing.T) {
+func TestTamperingWithCaseOrJournalColumnChangesReadResultOrReturnsErrCorrupt(t *testing.T) {
 	alter := map[string]string{ // by type of column
 		"INTEGER": "%[1]s = coalesce(%[1]s, 0) + 1000",
 		"TEXT":    "%[1]s = %[1]s || 'x'",
@@ -93,7 +93,7 @@ func TestEveryAlteredColumnIsDetected(t *testing.T) {
 	}
 }
 
-func TestLoadAndDistrictsTolerateDamagedColumn(t *testing.T) {
+func TestLoadingCaseAndListingDistrictsSucceedDespiteCorruptColumnInOneCase(t *testing.T) {
 	const zeroTime = "-62135596800000000"
 	isReported := map[string]bool{
 		"cases set at = " + zeroTime:         true,

@@ -9,7 +9,7 @@ import (
 )
 
 // A later release must neither migrate an audit copy nor run an engine on it.
-func TestAnAuditCopyWithPendingMigrationsIsReadOnly(t *testing.T) {
+func TestOpeningAuditCopyForWritingReturnsErrForAuditInsteadOfMigratingIt(t *testing.T) {
 	s := create(t, false)
 	mark := store.Copy{At: time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC), ForAudit: true}
 	if err := s.MarkAsCopy(ctx, mark); err != nil {

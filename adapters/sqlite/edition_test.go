@@ -37,7 +37,7 @@ func incompatibleFile(t *testing.T, journalMode, statements string, suffixes []s
 	return left
 }
 
-func TestAnIncompatibleFileIsRefusedUntouched(t *testing.T) {
+func TestDatabaseOfIncompatibleOldReleaseIsRefusedAndLeftUnchanged(t *testing.T) {
 	const (
 		checkpoint = "pragma wal_checkpoint(truncate);"
 		commit     = "insert into t values (1);"

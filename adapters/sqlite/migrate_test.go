@@ -92,7 +92,7 @@ func TestARunningOlderReleaseCannotWriteAfterAMigration(t *testing.T) {
 	}
 }
 
-func TestThisReleaseCannotWriteAfterALaterMigration(t *testing.T) {
+func TestOpenStoreCannotWriteAfterNewerReleaseMigratesDatabase(t *testing.T) {
 	running := create(t, false)
 	must(t, running.CheckVersion(ctx))
 
@@ -104,7 +104,7 @@ func TestThisReleaseCannotWriteAfterALaterMigration(t *testing.T) {
 	}
 }
 
-func TestAProgramMigratesItsOwnTablesWithGoose(t *testing.T) {
+func TestHostApplicationsGooseMigrationsApplyOnceAndLeaveStoreValid(t *testing.T) {
 	own := fstest.MapFS{
 		"00001_fee.sql":            {Data: []byte("-- +goose Up\ncreate table fee (pence integer, note text);")},
 		"00002_note.sql":           {Data: []byte("-- +goose Up\nalter table fee drop column note;")},
@@ -126,7 +126,7 @@ func TestAProgramMigratesItsOwnTablesWithGoose(t *testing.T) {
 	}
 }
 
-func TestOldFileOpensAfterApplicationRanItsOwnMigration(t *testing.T) {
+func TestDatabaseOfOlderReleaseOpensAfterHostApplicationAddsItsOwnTable(t *testing.T) {
 	path := fileOf050(t)
 	own := fstest.MapFS{"20260601120000_fee.sql": {Data: []byte("-- +goose Up\ncreate table fee (pence integer);")}}
 	runGoose(t, path, own)

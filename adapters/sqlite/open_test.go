@@ -73,7 +73,7 @@ func TestOpenFailsWithoutCreatingMissingFileInExistingOrReadOnlyMode(t *testing.
 	}
 }
 
-func TestForeignFileIsRefusedAndLeftUnchanged(t *testing.T) {
+func TestOpenRefusesUnrelatedCorruptOrNewerDatabaseFileAndLeavesItUnchanged(t *testing.T) {
 	dir := t.TempDir()
 	other := filepath.Join(dir, "other.db")
 	db, err := sql.Open("sqlite", other)
@@ -227,7 +227,7 @@ func withNextMigration(t *testing.T, comment string) sqlstore.Migrations {
 }
 
 // Backups are never migrated, so a later release must be able to read them as they are.
-func TestReaderOpensFileWithoutOptionalMigration(t *testing.T) {
+func TestReadOnlyOpenSucceedsWithPendingMigrationOnlyIfMarkedUnneededByReaders(t *testing.T) {
 	s := create(t, false)
 	for comment, want := range map[string]error{"-- Readers do not need this migration.\n": nil, "": store.ErrOlder} {
 		c := Config{Path: s.path, Mode: ReadOnly, migrations: withNextMigration(t, comment)}
@@ -338,7 +338,7 @@ func TestVirtualClockRequiresNewDatabase(t *testing.T) {
 	}
 }
 
-func TestAnyPathIsTreatedAsPlainFileName(t *testing.T) {
+func TestOpenTreatsURICharactersInDatabasePathAsPartOfFileName(t *testing.T) {
 	for _, name := range []string{"a?mode=ro.db", "hồ sơ #1 100%.db", "a&b=c.db", "file:x.db"} {
 		path := filepath.Join(t.TempDir(), name)
 		s, err := Open(ctx, Config{Path: path, Mode: Create})
@@ -471,7 +471,7 @@ func TestDatabaseSettingsMatchDocumentation(t *testing.T) {
 	}
 }
 
-func TestDueReturnsIDOfUnreadableRowWithoutBlockingOthers(t *testing.T) {
+func TestQueryForDueCasesReturnsIDOfCorruptCaseAlongWithIntactCases(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 	enrol(t, s)

@@ -58,7 +58,7 @@ func TestOnlyItsOwnerCanReadADatabase(t *testing.T) {
 	}
 }
 
-func TestOnlyItsOwnerCanReadACopy(t *testing.T) {
+func TestDatabaseCopyIsReadableOnlyByFileOwner(t *testing.T) {
 	defer syscall.Umask(syscall.Umask(0))
 	folder := t.TempDir()
 	name := filepath.Join(folder, "copy.db")

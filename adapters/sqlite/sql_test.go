@@ -165,7 +165,7 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 
 // The cost of reading a district's head must not grow with its cases. The statement for all districts may scan only the
 // table of districts.
-func TestDistrictHeadIsReadFromIndexes(t *testing.T) {
+func TestDistrictStatusQueriesUseIndexesWithoutScanningCasesOrSorting(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 
@@ -189,7 +189,7 @@ func TestDistrictHeadIsReadFromIndexes(t *testing.T) {
 	}
 }
 
-func TestLoadQueryPlanUsesDistrictAndCaseKeyForBothLookups(t *testing.T) {
+func TestLoadCaseQueryLooksUpRowsByDistrictAndCaseID(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 

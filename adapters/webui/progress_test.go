@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/adapters/webui/internal/ui"
 )
 
-func TestSlowRequestSendsProgressBeforeResponse(t *testing.T) {
+func TestSlowBrowserRequestStreamsProgressBarsBeforeFinalPage(t *testing.T) {
 	fail := func(req *ui.Request) { req.RenderPublicError(ui.ErrNoPage) }
 	redirect := func(req *ui.Request) { _ = req.Redirect("/admin") }
 	for name, test := range map[string]struct {

@@ -48,7 +48,7 @@ func TestBenchPrintsATable(t *testing.T) {
 	}
 }
 
-func TestBenchMeasuresAuditsAndCheckpoints(t *testing.T) {
+func TestBenchCommandPrintsTimingsOfAuditsAndCheckpoints(t *testing.T) {
 	testenv.NeedFull(t)
 	status, out, errs := runIn(t, "--lang", "en", "bench", "--store", "sqlite", "--audit", "400", "--checkpointed", "9000", "--rounds", "1")
 	for _, want := range []string{"sqlite, audit of 100 entries: ", "sqlite, audit of 400 entries: ", "hourly checkpoint of 9000 entries, with its proof: "} {

@@ -53,7 +53,7 @@ func seeds() int {
 }
 
 // Every indicator finds the planted misconduct, and ignores the controls, which are similar but honest cases.
-func TestSimulatedMisconductIsFound(t *testing.T) {
+func TestSimulatedMisconductIsDetectedByEveryIndicatorWith99PercentPrecisionAndRecall(t *testing.T) {
 	testenv.NeedFull(t)
 	seeds := seeds()
 	var sum outcome
@@ -150,7 +150,7 @@ func checkNoneSaysTheSame(t *testing.T, sum *outcome) {
 
 // Without misconduct nobody is blamed, in spite of leave, staff changes, a rush week, batch signing, consultations,
 // mistakes and controls.
-func TestSimulatedHonestCityBlamesNobody(t *testing.T) {
+func TestSimulatedCityWithoutMisconductYieldsNoFindingThatClearlyBlamesAnyone(t *testing.T) {
 	testenv.NeedFull(t)
 	indicatorSet, err := report.IndicatorSet("")
 	if err != nil {
@@ -188,7 +188,7 @@ func TestSimulatedHonestCityBlamesNobody(t *testing.T) {
 }
 
 // Nobody is blamed for a merger, a vacancy or an epidemic, but neglect beyond those is still found.
-func TestSimulatedDisruptionsAreExcusedButNeglectIsFound(t *testing.T) {
+func TestSimulatedMergerVacancyOrEpidemicBlamesNobodyWhileRealNeglectIsStillDetected(t *testing.T) {
 	testenv.NeedFull(t)
 	indicatorSet, err := report.IndicatorSet("")
 	if err != nil {

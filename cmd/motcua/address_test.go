@@ -9,7 +9,7 @@ import (
 
 // A mistyped address, in any argument, is refused as bad input or as an unreachable server, and its password is not
 // printed.
-func TestAddressErrorsNeverPrintPassword(t *testing.T) {
+func TestErrorsAboutMistypedOrUnreachableDatabaseURLNeverPrintPassword(t *testing.T) {
 	const address = "postgres://an:secret@127.0.0.1:1/d"
 	for _, tt := range []struct {
 		status int

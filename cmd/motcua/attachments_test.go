@@ -76,7 +76,7 @@ func TestServerStartsWhenAttachmentStorageIsUnreachable(t *testing.T) {
 	}
 }
 
-func TestInvalidBucketAddressIsNotPrinted(t *testing.T) {
+func TestBucketURLContainingCredentialsIsRejectedWithoutPrintingSecret(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, verb := range [][]string{{"serve"}, {"case", "list"}} {
 		status, _, errs := runEnglish("", append(verb, "--attachments", "s3://key:hunter2@papers")...)

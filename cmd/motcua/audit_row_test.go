@@ -72,7 +72,7 @@ func (d *desk) alterRow(table, column string, offset int) string {
 		table, column, value, key, offset)
 }
 
-func TestAuditFindsAnyAlteredRow(t *testing.T) {
+func TestAuditCommandDetectsAlteredValueInEveryCheckedColumnOfEveryTable(t *testing.T) {
 	testenv.NeedFull(t)
 	d, _ := newBusyDesk(t)
 	d.query("delete from tally where cases = 0 returning cases") // nothing reads them

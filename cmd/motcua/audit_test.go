@@ -70,7 +70,7 @@ func altered(column string) string {
 		else case when '%[1]s' in ('wake_at', 'late_at', 'settled_at') then 1000 else x'ff' end end`, column)
 }
 
-func TestAuditFindsEveryAlteredColumn(t *testing.T) {
+func TestAuditCommandNamesCaseWhoseJournalOrCaseRowWasAlteredOrDeleted(t *testing.T) {
 	d := newDesk(t)
 	id := d.copy()
 	d.ok("case", "do", id, "submit", "--as", "em", "--at", "2026-11-16T10:30")
@@ -126,7 +126,7 @@ func (d *desk) expectBlamed(t *testing.T, change, id string, seq float64) {
 	}
 }
 
-func TestAuditFindsEveryFlippedByte(t *testing.T) {
+func TestAuditCommandNamesJournalEntryInWhichOneByteWasChanged(t *testing.T) {
 	d := newDesk(t)
 	id := d.copy()
 	original := d.query("select bytes from journal")[0]

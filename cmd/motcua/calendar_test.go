@@ -21,7 +21,7 @@ func calendarRun(in string, args ...string) (status int, out, errs string) {
 	return runEnglish(in, append([]string{"calendar"}, args...)...)
 }
 
-func TestCalendarDuePrintsDueDateWithProof(t *testing.T) {
+func TestCalendarDueCommandPrintsDueDateAndHowItWasCalculated(t *testing.T) {
 	for _, x := range []struct{ args, due string }{
 		{"--rule working_days --n 3 --start 2026-11-20T16:00", "2026-11-26T10:00:00Z"},
 		{"--rule working_days --n 3 --start 2026-11-20T09:00:00Z", "2026-11-26T10:00:00Z"},
@@ -69,7 +69,7 @@ func TestCalendarDuePrintsDueDateWithProof(t *testing.T) {
 	}
 }
 
-func TestCalendarDueRejectsInvalidArguments(t *testing.T) {
+func TestCalendarDueCommandRejectsInvalidArguments(t *testing.T) {
 	good := "--rule working_days --n 3 --start 2026-11-20T16:00"
 	for _, args := range []string{
 		"",
@@ -113,7 +113,7 @@ func TestCalendarDueRejectsInvalidArguments(t *testing.T) {
 	}
 }
 
-func TestCalendarDueAnswersEachJSONLine(t *testing.T) {
+func TestCalendarDueCommandPrintsDueDateOrErrorForEachJSONInputLine(t *testing.T) {
 	const start = `"start":"2026-03-02T09:00"`
 	for _, x := range []struct{ line, want string }{
 		{`{"rule":"working_days","n":2,` + start + `}`, "2026-03-04T10:00:00Z"},
@@ -203,7 +203,7 @@ func parseAnswer(line string) string {
 	return strings.Trim(string(m["due"]), `"`)
 }
 
-func TestCalendarDueReportsOversizedLineAndContinues(t *testing.T) {
+func TestCalendarDueCommandReportsOversizedInputLineAndAnswersNextLine(t *testing.T) {
 	good := `{"rule":"working_days","n":1,"start":"2026-03-02T09:00"}` + "\n"
 	huge := io.MultiReader(strings.NewReader(good), io.LimitReader(endless{}, 100<<20), strings.NewReader("\n"+good))
 	var out, errs bytes.Buffer
@@ -229,7 +229,7 @@ func (endless) Read(p []byte) (int, error) {
 }
 
 // Each line is answered before the next one is read.
-func TestCalendarDueAnswersEachLineBeforeReadingNext(t *testing.T) {
+func TestCalendarDueCommandAnswersEachInputLineBeforeReadingNext(t *testing.T) {
 	inR, inW := io.Pipe()
 	outR, outW := io.Pipe()
 	done := make(chan int, 1)
@@ -258,7 +258,7 @@ func TestCalendarDueAnswersEachLineBeforeReadingNext(t *testing.T) {
 	}
 }
 
-func TestCalendarDueLoadsAndValidatesCalendarFile(t *testing.T) {
+func TestCalendarDueCommandUsesCustomCalendarFileAndRejectsOneWithUnknownKey(t *testing.T) {
 	dir := t.TempDir()
 	good := filepath.Join(dir, "office.yaml")
 	text := `language: 1
@@ -295,7 +295,7 @@ sessions:
 	}
 }
 
-func TestCalendarBetweenCountsWorkingMinutesAndDays(t *testing.T) {
+func TestCalendarBetweenCommandCountsWorkingMinutesAndDaysBetweenTwoTimes(t *testing.T) {
 	for _, x := range []struct {
 		args          string
 		minutes, days int
@@ -341,7 +341,7 @@ func TestCalendarBetweenCountsWorkingMinutesAndDays(t *testing.T) {
 	}
 }
 
-func TestCalendarShowPrintsWorkingDaysAndHolidaysOfYear(t *testing.T) {
+func TestCalendarShowCommandPrintsWorkingDaysAndHolidaysOfYear(t *testing.T) {
 	_, out, _ := calendarRun("", "show", "2026")
 	for _, want := range []string{
 		"2026: 249 working days\n", "January (21 days)", " 12  13  14  15  16  17  18  ", "  5   6   7   8   9  10+ 11",

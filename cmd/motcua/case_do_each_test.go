@@ -96,7 +96,7 @@ func killAndRepeat(t *testing.T, db string) {
 	t.Fatal("the process was never killed half-way")
 }
 
-func TestBatchStoppedAtFirstCaseWarnsThatCaseMayHaveChanged(t *testing.T) {
+func TestCaseDoCommandOnSeveralCasesWarnsThatFirstMayHaveChangedWhenItsWriteFails(t *testing.T) {
 	d := newDesk(t)
 	first := d.copy()
 	second := d.copy()

@@ -10,7 +10,7 @@ import (
 
 // If a procedure is not published, the shipped one is used instead. This must not happen if reading the published one
 // fails.
-func TestFindVersionReportsFailedRead(t *testing.T) {
+func TestFindVersionReturnsDatabaseReadErrorInsteadOfFallingBackToBuiltInProcedure(t *testing.T) {
 	dir := t.TempDir()
 	a := &app{&cli.App{Out: io.Discard, Err: io.Discard, AttachmentsAt: dir, Getenv: func(string) string { return "" }}}
 	s, err := a.tryOpen(t.Context(), filepath.Join(dir, "motcua.db"), cli.Create)

@@ -254,7 +254,7 @@ func (k clerk) work(ctx context.Context) (id string, err error) {
 }
 
 // The server runs no background work here, so all that the cluster logs comes from the requests.
-func TestCitusAnswersAClerkFromOneShard(t *testing.T) {
+func TestCitusRoutesOfficersRequestsOnlyToShardsOfOwnDistrict(t *testing.T) {
 	c := newCountry(t)
 	st, err := postgres.Open(t.Context(), postgres.Config{URL: c.Address("motcua_node")})
 	must(t, err)
@@ -383,7 +383,7 @@ func (l *traffic) finish(more int) {
 }
 
 // Every shard leaves a worker, and then some come back.
-func TestCitusRebalancesUnderLoad(t *testing.T) {
+func TestCitusKeepsServingRequestsWhileShardsMoveBetweenWorkers(t *testing.T) {
 	c := newCountry(t)
 	l := c.startTraffic(c.wards, startServer(t)["url"], startServer(t)["url"])
 	l.await()
@@ -402,7 +402,7 @@ func TestCitusRebalancesUnderLoad(t *testing.T) {
 	l.finish(0)
 }
 
-func TestCitusSurvivesWorkerOutage(t *testing.T) {
+func TestCitusKeepsServingWardsOnHealthyWorkerWhileAnotherWorkerIsDown(t *testing.T) {
 	t.Run("killed", func(t *testing.T) { outliveWorker(t, (*pgtest.Cluster).Crash, (*pgtest.Cluster).Start) })
 	t.Run("hung", func(t *testing.T) { outliveWorker(t, (*pgtest.Cluster).Freeze, (*pgtest.Cluster).Thaw) })
 }

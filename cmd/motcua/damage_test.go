@@ -58,7 +58,7 @@ func TestCommandsSayWhichCaseIsDamaged(t *testing.T) {
 	}
 }
 
-func TestDamagedLogErrorNamesNoCase(t *testing.T) {
+func TestCheckpointCommandOnDamagedJournalSuggestsAuditReplayAndPrintsNoZeroCaseID(t *testing.T) {
 	d := newDesk(t)
 	d.copy()
 	d.copy()

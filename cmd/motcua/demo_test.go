@@ -97,7 +97,7 @@ func TestDemoOutputStartsWithSameRepeatedlyReturnedCaseOnAnyDate(t *testing.T) {
 
 // The summary in the terminal has the same rows as the served overview. The overview's charts show a city that was
 // about equally busy in all weeks.
-func TestDemoSummaryMatchesServedOverview(t *testing.T) {
+func TestDemoCommandPrintsSameDistrictRowsAsOverviewOfDemoServer(t *testing.T) {
 	testenv.NeedFull(t)
 	st := memory.New(memory.Config{Virtual: true})
 	log := slog.New(slog.DiscardHandler)
@@ -131,7 +131,7 @@ func TestDemoSummaryMatchesServedOverview(t *testing.T) {
 }
 
 // The next steps go to standard error, so that the summary does not depend on where the city is kept.
-func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
+func TestDemoCommandPrintsEnglishSummaryToStdoutAndSuggestedCommandsToStderr(t *testing.T) {
 	status, out, errs := run("", append(small, "--lang", "en")...)
 	for _, want := range []string{"A sample city: 2 districts", "1 exception;", "Current assignee:", "Overdue now", "Step late"} {
 		if status != 0 || !strings.Contains(out, want) {

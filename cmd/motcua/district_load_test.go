@@ -67,7 +67,7 @@ func loadInOrder(t *testing.T, files []string) string {
 	return outcome
 }
 
-func TestTheOrderOfDistrictFilesDoesNotMatter(t *testing.T) {
+func TestDistrictLoadCommandGivesSameResultForAnyOrderOfFiles(t *testing.T) {
 	tests := map[string]struct {
 		files map[string]string
 		want  []string

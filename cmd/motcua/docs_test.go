@@ -148,7 +148,7 @@ func TestTheServerShowsTheDocumentation(t *testing.T) {
 }
 
 // The README's procedure and output are taken from the tutorial, whose commands [TestGuideCommandsPrintDocumentedOutput] runs.
-func TestTheReadmeQuotesTheTutorial(t *testing.T) {
+func TestEveryLineOfReadmeYAMLAndConsoleBlocksAppearsInTutorial(t *testing.T) {
 	readme, tutorial := readGuide(t, filepath.Join(repository, "README.md")), readGuide(t, "docs/tutorial.md")
 	for _, block := range fencedBlock.FindAllStringSubmatch(readme, -1) {
 		if block[1] != "yaml" && block[1] != "console" {
@@ -163,7 +163,7 @@ func TestTheReadmeQuotesTheTutorial(t *testing.T) {
 }
 
 // The README's first command is run as it is written, but on a free port. Its second command runs this test.
-func TestTheReadmeStartsTheDemo(t *testing.T) {
+func TestFirstCommandInReadmeStartsDemoServer(t *testing.T) {
 	demo, tests, _ := strings.Cut(tryItSection.commands(t, 1)[0], "\n")
 	if command, _, _ := strings.Cut(tests, "#"); strings.TrimSpace(command) != "./test.sh" {
 		t.Errorf("no test runs this command of the README: %s", tests)

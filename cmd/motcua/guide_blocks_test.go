@@ -29,7 +29,7 @@ var testedElsewhere = []section{
 	{"docs/province.md", ""},                   // testdata/failover.sh, which fails if it misses a block
 	{"docs/reference/commands.md", ""},         // TestHelpExamplesRunSuccessfully, except the example for Let's Encrypt
 
-	// TestTheReadmeQuotesTheTutorial
+	// TestEveryLineOfReadmeYAMLAndConsoleBlocksAppearsInTutorial
 	{"../../README.md", "Loops are caught"},
 	{"../../README.md", "Auditors replay the history"},
 }
@@ -73,7 +73,7 @@ func (s section) commands(t *testing.T, count int) (texts []string) {
 	return texts
 }
 
-func TestEveryCommandBlockInGuidesIsRun(t *testing.T) {
+func TestEveryCommandBlockInGuidesIsExecutedBySomeTest(t *testing.T) {
 	for _, file := range guides(t) {
 		if strings.Contains(file, "/testdata/") {
 			continue // these say how fixtures were made

@@ -102,7 +102,7 @@ func TestTranslationOverrideChangesNoJournalCheckpointOrAudit(t *testing.T) {
 	runWithLocales(t, overrides, "audit", "replay", "--db", plain)
 }
 
-func TestAThirdLanguageWorksInProofsAndPages(t *testing.T) {
+func TestLanguageAddedByPOFileIsAcceptedByCommandsAndOfferedOnPages(t *testing.T) {
 	folder := t.TempDir()
 	po := "msgid \"\"\nmsgstr \"Language: de\\n\"\nmsgid \"Sign in\"\nmsgstr \"Anmelden\"\n"
 	must(t, os.WriteFile(filepath.Join(folder, "de.po"), []byte(po), 0o600))

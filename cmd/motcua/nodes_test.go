@@ -101,7 +101,7 @@ func (n *nodes) forward(c net.Conn) {
 
 // Three nodes are killed and stopped under load. Every acknowledged case is in the log exactly once, and the feed has
 // no gaps.
-func TestNodesBehindProxyLoseNoAcknowledgedCaseOnFailure(t *testing.T) {
+func TestNodesBehindProxyLoseNoAcknowledgedCaseWhenTerminatedUnderLoad(t *testing.T) {
 	t.Setenv("MOTCUA_DB", pgtest.Start(t))
 	t.Setenv("MOTCUA_ATTACHMENTS", t.TempDir())
 	motcua := func(args ...string) string {

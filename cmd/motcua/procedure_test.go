@@ -186,7 +186,7 @@ func TestProcedureGraphRendersEachSupportedFormat(t *testing.T) {
 	}
 }
 
-func TestProcedureNewLintsCleanAndNeverOverwrites(t *testing.T) {
+func TestProcedureNewCommandWritesSkeletonThatPassesLintAndNeverOverwritesFile(t *testing.T) {
 	for _, lang := range []string{"vi", "en"} {
 		t.Chdir(t.TempDir())
 		if status, out, errw := run("", "procedure", "new", "cap-phep-thu", "--lang", lang); status != 0 || !strings.Contains(out, "cap-phep-thu.yaml") {

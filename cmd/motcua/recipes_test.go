@@ -52,7 +52,7 @@ func recipe(t *testing.T, title string) string {
 
 // Each story is a list of "OFFICER EVENT". An office answers its latest request. "!" marks a command that must be
 // refused, "week" lets a week pass, and "= STATE" gives the state that the permit must be in.
-func TestProcedureRecipesReachExpectedStates(t *testing.T) {
+func TestDocumentedConsultationRecipesReachExpectedStateForEachSequenceOfAnswers(t *testing.T) {
 	for title, stories := range map[string][]string{
 		"": {
 			"fire agree, parks agree, week, = consulting, roads agree, chair grant",

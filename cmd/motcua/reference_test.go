@@ -14,7 +14,7 @@ import (
 )
 
 // The command reference says what the help says. release/build.sh makes a man page of each command's section.
-func TestCommandReferenceIsCurrent(t *testing.T) {
+func TestCommandReferencePageMatchesProgramsHelpText(t *testing.T) {
 	fixClock(t) // the current year is the default of calendar new --from
 	const file = "docs/reference/commands.md"
 	var page strings.Builder

@@ -134,7 +134,7 @@ func TestProcedureRolloutCompletesAfterServerIsKilledHalfway(t *testing.T) {
 	busy.finish(opened)
 }
 
-func TestCitusRolloutSurvivesWorkerOutage(t *testing.T) {
+func TestCitusWardsReceiveNewProcedureVersionAfterTheirWorkerRecoversFromOutage(t *testing.T) {
 	t.Run("killed", func(t *testing.T) { rollOutWithoutWorker(t, (*pgtest.Cluster).Crash, (*pgtest.Cluster).Start) })
 	t.Run("hung", func(t *testing.T) { rollOutWithoutWorker(t, (*pgtest.Cluster).Freeze, (*pgtest.Cluster).Thaw) })
 }

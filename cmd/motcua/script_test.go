@@ -32,7 +32,7 @@ var coreScripts = strings.Fields("assignment audit audit-export backup case cata
 
 // The same scripts give the same output on PostgreSQL. Each has its own database at MOTCUA_DB. All of
 // them run only with MOTCUA_SCRIPTS=all.
-func TestScriptsOnPostgresPrintSameOutput(t *testing.T) {
+func TestCommandLineScriptsOnPostgresPrintSameOutputAsOnSQLite(t *testing.T) {
 	empty := pgtest.Start(t)
 	st, err := postgres.Open(t.Context(), postgres.Config{URL: empty, Mode: postgres.Create})
 	must(t, err)

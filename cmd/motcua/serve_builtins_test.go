@@ -20,7 +20,7 @@ func serveWith(t *testing.T, flags ...string) *serve {
 	return s
 }
 
-func TestServeRequiresBuiltinsFlagForEmbeddersDatabase(t *testing.T) {
+func TestServeCommandRequiresBuiltinsFlagForDatabaseOfProgramThatEmbedsEngine(t *testing.T) {
 	ctx, log := t.Context(), slog.New(slog.DiscardHandler)
 	st := memory.New(memory.Config{})
 	if _, err := serveWith(t).openLiveEngine(ctx, st, nil, "", log); err != nil {
@@ -56,7 +56,7 @@ func TestServeRequiresBuiltinsFlagForEmbeddersDatabase(t *testing.T) {
 	}
 }
 
-func TestServeRefusesAnUnknownBuiltin(t *testing.T) {
+func TestServeCommandRejectsUnknownCommandNameInBuiltinsFlag(t *testing.T) {
 	for _, list := range []string{"claim,undo", "all,claim"} {
 		diags := serveWith(t, "--builtins", list).checkSettings()
 		if len(diags) != 1 || !strings.Contains(diags[0].EN, "is not a built-in command") {

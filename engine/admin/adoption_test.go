@@ -167,7 +167,7 @@ func TestDistrictFileCannotAdoptVersionWithoutItsChildProcedure(t *testing.T) {
 	}
 }
 
-func TestAdoptKeepsOpenCasesAndSurvivesLaterFileLoads(t *testing.T) {
+func TestAdoptedProcedureVersionAppliesOnlyToNewCasesAndStaysAfterDistrictFileReload(t *testing.T) {
 	p := virtualProvince(t)
 	p.file("a")
 	wantText(t, render.Text(p.adopt(admin.Adoption{Version: 2}), i18n.EN),
@@ -223,7 +223,7 @@ func (p testProvince) runs(district string) string {
 	return strings.Join(list, " ")
 }
 
-func TestProceduresOfDecisionAreAdoptedAndWithdrawnTogether(t *testing.T) {
+func TestProceduresIssuedByOneLegalDecisionAreAdoptedAndWithdrawnTogether(t *testing.T) {
 	faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	p := newProvince(t, faulty)
 	adopt := func(a admin.Adoption, want string) (admin.Effect, error) {
@@ -266,7 +266,7 @@ func TestProceduresOfDecisionAreAdoptedAndWithdrawnTogether(t *testing.T) {
 }
 
 // Decision N issues version N of x. The first also has a procedure of the province, which no district runs.
-func TestAdoptingAndWithdrawingDecisionsLeavesRightVersionInForce(t *testing.T) {
+func TestHighestProcedureVersionAmongAdoptedAndUnwithdrawnLegalDecisionsIsInForce(t *testing.T) {
 	type step struct {
 		do     string // adopt or withdraw a decision, or wait
 		n, day int
@@ -312,7 +312,7 @@ func TestRejectedAdoptDoesNotPublishProcedureFile(t *testing.T) {
 	p.expect("a4 b4 c4")
 }
 
-func TestAdoptRejectsDuplicateProcedureCodeAtSameLevelUnlessVariant(t *testing.T) {
+func TestAdoptRejectsTwoProceduresWithSameCodeAndGovernmentLevelUnlessMarkedAsVariant(t *testing.T) {
 	p := virtualProvince(t)
 	coded := func(name, level string) source.File {
 		return decided(name, 1, "1/QĐ", "legal:", "code: \"1.000001\"\nlevel: "+level+"\nlegal:")
@@ -327,7 +327,7 @@ func TestAdoptRejectsDuplicateProcedureCodeAtSameLevelUnlessVariant(t *testing.T
 	Must(t, adopt(true, coded("yy", "commune")))
 }
 
-func TestAdoptKeepsChildProceduresAvailableToParent(t *testing.T) {
+func TestAdoptRejectsChangeLeavingParentProcedureWithoutCompatibleChildProcedure(t *testing.T) {
 	p := virtualProvince(t)
 	part := func(version int, field string) source.File {
 		return decided("part", version, "1/QĐ", "open: {title: Nộp | File, by: desk,",
@@ -354,7 +354,7 @@ func TestAdoptKeepsChildProceduresAvailableToParent(t *testing.T) {
 	wantText(t, fmt.Sprint(err), "would not be in force")
 }
 
-func TestScheduledAdoptionTakesEffectOnItsDate(t *testing.T) {
+func TestScheduledProcedureVersionTakesEffectOnItsDateWithoutUndoingStaffChanges(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(9)})
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(3)}) // in its place
@@ -462,7 +462,7 @@ func TestMergedDistrictInheritsActiveAndScheduledProcedureVersions(t *testing.T)
 	p.CheckAudit()
 }
 
-func TestAdoptCalendarKeepsDistrictsOwnClosures(t *testing.T) {
+func TestAdoptingNewCalendarEditionKeepsDaysOffThatDistrictAddedItself(t *testing.T) {
 	p := virtualProvince(t)
 	own := commune("a") + `closures: [{date: "2026-03-04", title: Lễ hội | Festival}]` + "\n"
 	p.Load(own)
@@ -485,7 +485,7 @@ func TestAdoptCalendarKeepsDistrictsOwnClosures(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAdoptReportsCalendarProblems(t *testing.T) {
+func TestAdoptRejectsCalendarThatAltersExistingEditionOrCoversFewerDates(t *testing.T) {
 	p := virtualProvince(t)
 	data := stormCalendar(t).Data()
 	adopt := func(edition string) (admin.Effect, error) {
@@ -511,7 +511,7 @@ func TestAdoptReportsCalendarProblems(t *testing.T) {
 
 // In any order of adoptions, files with no higher version, planned files and passing days, a ward runs the
 // highest version that was adopted.
-func TestDistrictFileNeverUndoesAdoption(t *testing.T) {
+func TestLoadingDistrictFileNeverDowngradesAdoptedProcedureVersion(t *testing.T) {
 	for seed := range uint64(8) {
 		p, r, today := virtualProvince(t), rand.New(rand.NewPCG(seed, 0)), 0
 		want := 2
@@ -588,7 +588,7 @@ func TestCaseCannotRunUnderProcedureVersionBeforeItsEffectiveDate(t *testing.T) 
 
 // After a merger, the cases of all former wards can migrate to the merged ward's version, whatever each ward had
 // adopted before.
-func TestCasesOfMergedWardsMigrate(t *testing.T) {
+func TestCasesOfMergedWardsCanMigrateToProcedureVersionOfSuccessorWard(t *testing.T) {
 	p := virtualProvince(t)
 	named := func(ward string) string {
 		return edited(commune(ward), "an: [desk], chi: [boss], quan: [administrator]",
@@ -613,7 +613,7 @@ func TestCasesOfMergedWardsMigrate(t *testing.T) {
 	p.MustBackUp(backup.Options{District: "m"})
 }
 
-func TestRelocatedWardKeepsItsScheduledVersion(t *testing.T) {
+func TestScheduledProcedureVersionStillTakesEffectAfterWardMovesToAnotherDatabase(t *testing.T) {
 	p := virtualProvince(t)
 	p.adopt(admin.Adoption{Version: 2, On: dayAfter(3)})
 	moved := nodeOn(t, p.MustBackUp(backup.Options{District: "a"}).Store)
@@ -622,7 +622,7 @@ func TestRelocatedWardKeepsItsScheduledVersion(t *testing.T) {
 }
 
 // An administrator cannot tell whether a confidential procedure has cases.
-func TestCountsDoNotRevealConfidentialCasesToAdministrator(t *testing.T) {
+func TestCaseCountsShownToAdministratorDoNotRevealWhetherConfidentialCasesExist(t *testing.T) {
 	answers := func(cases int) (told string, p testProvince) {
 		p = virtualProvince(t)
 		for version, signer := range []string{"boss", "chair", "chair"} { // the cases of version 2 can migrate to 3
@@ -704,7 +704,7 @@ func TestOlderDistrictFileRevisionIsRejectedWhenOrAfterSchedulingFile(t *testing
 	}
 }
 
-func TestScheduledFileDoesNotRestoreReplacedCalendar(t *testing.T) {
+func TestScheduledDistrictFileDoesNotRevertCalendarChangedAfterScheduling(t *testing.T) {
 	p := virtualProvince(t)
 	base, err := os.ReadFile("../../procedures/calendars/weekdays.yaml")
 	Must(t, err)
@@ -756,7 +756,7 @@ func TestMultiWardMigrationNeedsAuthorAuthorisedInAllWards(t *testing.T) {
 }
 
 // In the short form of a procedure, the timer starts at the first step, whichever that is.
-func TestCaseMigrationHandlesNewVersionThatRemovesOrRenamesFirstStep(t *testing.T) {
+func TestMigrationLeavesCaseOnOldVersionIfNewVersionRemovesOrRenamesItsFirstStep(t *testing.T) {
 	const (
 		scan = "  scan: {owner: one_stop, within: 1 working day, duty: Số hóa | Scan}\n"
 		work = "  work: {owner: one_stop, within: 2 working days, duty: Soạn | Draft}\n"
@@ -801,7 +801,7 @@ func TestCaseMigrationHandlesNewVersionThatRemovesOrRenamesFirstStep(t *testing.
 	}
 }
 
-func TestDepartmentDoesNotBlockAdoptionOfCommuneProcedure(t *testing.T) {
+func TestAdoptingCommuneLevelProcedureSkipsProvincialDepartmentInsteadOfFailing(t *testing.T) {
 	p := virtualProvince(t)
 	p.Load(`language: 1
 district: department
@@ -839,7 +839,7 @@ func TestStoreFailureNeverAdoptsVersionWithoutItsChildProcedure(t *testing.T) {
 	}
 }
 
-func TestAdoptNamesTheFilesThatDeclareOneVersion(t *testing.T) {
+func TestAdoptErrorNamesBothFilesThatDeclareSameProcedureVersion(t *testing.T) {
 	p := virtualProvince(t)
 	twice := &source.DuplicateError{Procedure: "letter", Version: 4, Files: [2]string{"one.yaml", "two.yaml"}}
 	node := OpenCity(t, engine.Config{

@@ -49,7 +49,7 @@ func (s *stalledStore) PutItems(ctx context.Context, district string, items []st
 	return s.Store.PutItems(ctx, district, items)
 }
 
-func TestFailingWritesAreReportedWithTheirCause(t *testing.T) {
+func TestFailingDatabaseWritesRaiseAlertNamingOutageLockOrFullDiskAsCause(t *testing.T) {
 	for _, c := range []struct {
 		failure                      error
 		atOnce, repeated, unrepeated string
@@ -106,7 +106,7 @@ func TestFailingWritesAreReportedWithTheirCause(t *testing.T) {
 	}
 }
 
-func TestACommitThatNeverReturnsIsReported(t *testing.T) {
+func TestHungCommitRaisesWriteAlertThatClearsWhenCommitReturns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &stalledStore{Store: memory.New(memory.Config{}), gate: make(chan struct{})}
 		city := OpenCity(t, engine.Config{Store: s, Procedures: ProcedureFile, Calendars: procedures.Calendar, Skew: -1})
@@ -190,7 +190,7 @@ func (s *unreadableDeliveries) Items(ctx context.Context, kind, district string)
 	return s.Store.Items(ctx, kind, district)
 }
 
-func TestDistrictOutageDoesNotHideDeadLetterReadFailure(t *testing.T) {
+func TestAlertsReturnsDeadLetterReadErrorEvenWhileDistrictIsUnavailable(t *testing.T) {
 	s := &unreadableDeliveries{Store: memory.New(memory.Config{Virtual: true})}
 	city := AnotherNode(t, s, nil)
 	Must(t, city.Advance(t.Context(), Monday))

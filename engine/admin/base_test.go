@@ -48,7 +48,7 @@ func content(c *City) string {
 	})
 }
 
-func TestExportedFileIsRefusedAfterItsDistrictChanges(t *testing.T) {
+func TestLoadRejectsExportedDistrictFileIfDistrictChangedSinceExport(t *testing.T) {
 	for name, change := range map[string]edit{
 		"a departure":    leaving("binh"),
 		"a closure":      closing(3),
@@ -86,7 +86,7 @@ func TestExportedWardFileStillLoadsAfterProvinceConfigChanges(t *testing.T) {
 	p.expectLetter("a", 2, 11) // eight working days from 2 March, without the 4th
 }
 
-func TestStaleExportErrorAdvisesLoadingProvinceFileFirst(t *testing.T) {
+func TestLoadingProvinceChangeWithExportedWardFileFailsAndAdvisesLoadingProvinceFirst(t *testing.T) {
 	p, _ := newStandard(t)
 	hiring := func() string {
 		exported, err := admin.For(p.InDistrict("a")).DistrictFile(t.Context())
@@ -118,7 +118,7 @@ func (s *interruptingStore) Append(ctx context.Context, district string, after i
 	return s.Store.Append(ctx, district, after, records)
 }
 
-func TestConcurrentClosuresAndStaffFilesLoseNoUpdates(t *testing.T) {
+func TestConcurrentDayOffAndStaffChangeToOneDistrictAreBothKept(t *testing.T) {
 	closeDay := func(p testProvince) { Must(t, ErrOf(admin.For(p.Client).CloseDays(t.Context(), stormIn(4, "a")))) }
 	hire := func(p testProvince) { p.Load(edited(commune("a"), "chi:", "cam:")) }
 	for name, order := range map[string][2]func(testProvince){
@@ -194,7 +194,7 @@ func TestScheduledFileForNewDistrictKeepsDaysOffAddedAfterScheduling(t *testing.
 	wantText(t, exported.File, "cam:", "2026-03-05")
 }
 
-func TestLoadWarnsLaterAuthorOfScheduledFile(t *testing.T) {
+func TestLoadWarnsWhenDistrictFileConflictsWithAlreadyScheduledFile(t *testing.T) {
 	under := func(unit, parent string) edit { return func(f *organisation.File) { f.Unit(unit).Parent = parent } }
 	for _, x := range []struct {
 		planned, later edit
@@ -218,7 +218,7 @@ func TestLoadWarnsLaterAuthorOfScheduledFile(t *testing.T) {
 
 // Both authors set the desk's telephone number. The second author's number stays, and the first author's other changes
 // are made.
-func TestScheduledFileOverwritesOnlyChangesItsAuthorWasWarnedOf(t *testing.T) {
+func TestScheduledDistrictFileKeepsLaterAuthorsConflictingValueAndAppliesItsOtherChanges(t *testing.T) {
 	for name, x := range map[string]struct {
 		second  calendar.Date
 		warning string
@@ -241,7 +241,7 @@ func TestScheduledFileOverwritesOnlyChangesItsAuthorWasWarnedOf(t *testing.T) {
 	}
 }
 
-func TestConflictWithScheduledFileIsReportedAndRecorded(t *testing.T) {
+func TestEditConflictingWithScheduledDistrictFileGetsWarningAndIsNotedInDistrictHistory(t *testing.T) {
 	c := wardWithHistory(t)
 	Must(t, ErrOf(c.TryLoad(editedFile(c, withPhone("113")), admin.LoadOptions{On: inMarch(10)})))
 	for i, x := range []struct {

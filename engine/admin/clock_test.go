@@ -162,7 +162,7 @@ func TestClockStaysTrustedAfterLongIdleUptimeWithSmallCorrections(t *testing.T) 
 	})
 }
 
-func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
+func TestConfirmingClockAfterLongDowntimeLeavesCasesThatExpiredMeanwhileOverdue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m, id := newMachine(t, Monday)
 		time.Sleep(30 * day)
@@ -200,7 +200,7 @@ func TestConfirmedDowntimeHidesNoLateness(t *testing.T) {
 	})
 }
 
-func TestEntriesInTheFutureAreReportedAndCannotBeConfirmed(t *testing.T) {
+func TestFutureDatedJournalEntriesFailAuditAndMakeConfirmClockAdviseRestore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		m, _ := newMachine(t, Monday.AddDate(0, 6, 0))
 		m.wrong.Store(0)

@@ -98,7 +98,7 @@ func TestChangingWhoHoldsDelegatedRoleRequiresPermissionInGrantingDistrict(t *te
 	}
 }
 
-func TestDelegateDistrictMayMakeChangesThatAddNoDelegate(t *testing.T) {
+func TestDistrictWhoseStaffHoldRolesElsewhereMayMakeEditsThatGrantNoSuchRole(t *testing.T) {
 	c := newDelegation(t)
 	for _, file := range []string{
 		Replaced(host, "oanh: [auditor]", "oanh: {login: oanh, roles: [auditor, administrator]}"),
@@ -111,7 +111,7 @@ func TestDelegateDistrictMayMakeChangesThatAddNoDelegate(t *testing.T) {
 
 // When the file is scheduled, it changes no delegate. By its date the guest has named the new unit, so the file would
 // make Oanh an auditor of the guest. Linh may do that, and Ich may not.
-func TestScheduledFileIsAuthorisedAgainOnItsDate(t *testing.T) {
+func TestScheduledDistrictFileIsDeniedIfItsAuthorMayNotMakeItsChangesOnEffectiveDate(t *testing.T) {
 	for by, isAllowed := range map[string]bool{"ich": false, "linh": true} {
 		c := newDelegation(t)
 		c.Load(Replaced(guest, "host:unborn", "host:inspectors"))
@@ -131,7 +131,7 @@ func TestScheduledFileIsAuthorisedAgainOnItsDate(t *testing.T) {
 	}
 }
 
-func TestResettingDelegateRequiresAdministratorOfBothDistricts(t *testing.T) {
+func TestPasswordResetOrErasureOfOfficerWithRolesInTwoDistrictsRequiresAdministratorOfBoth(t *testing.T) {
 	c := newDelegation(t)
 	ich, linh := c.AsOfficer("host", "ich"), c.AsOfficer("host", "linh")
 	for _, op := range []auth.Operation{auth.OpPasswordReset, auth.OpDistrictErase} {
@@ -145,7 +145,7 @@ func TestResettingDelegateRequiresAdministratorOfBothDistricts(t *testing.T) {
 }
 
 // Ich plans a file that keeps him in his post and adds Duc, and is dismissed before its date.
-func TestScheduledFileLapsesWhenItsAuthorLosesPermission(t *testing.T) {
+func TestScheduledDistrictFileIsDiscardedWhenItsAuthorLosesAdministratorRole(t *testing.T) {
 	c := newDelegation(t)
 	files := []source.File{DistrictFile(Replaced(host, "oanh:", "duc: [administrator], oanh:"))}
 	_, err := admin.For(c.AsOfficer("host", "ich")).LoadDistricts(t.Context(), files, admin.LoadOptions{On: April})

@@ -95,7 +95,7 @@ func TestAdministratorCannotChangeCrossDistrictSettings(t *testing.T) {
 	}
 }
 
-func TestAdministratorCannotChangeProvinceOrClassesThroughMerger(t *testing.T) {
+func TestAdministratorIsDeniedMergerThatChangesDistrictsProvinceOrClassification(t *testing.T) {
 	// The island has the shore's administrator as its own, and no officer whose id could clash in a merger.
 	const island = `language: 1
 district: island
@@ -152,7 +152,7 @@ func TestCrossDistrictAuditorKeepsAccessAfterEitherDistrictMerges(t *testing.T) 
 	}
 }
 
-func TestUnknownUnitWarningListsOtherDistrictsUnitsOnlyIfItAcceptsRequests(t *testing.T) {
+func TestUnknownUnitWarningListsUnitsOfOtherDistrictOnlyIfThatDistrictAcceptsOurCases(t *testing.T) {
 	c := newNeighbours(t)
 	asking := Replaced(Ward, "police:hq", "hill:typo")
 	auditedByTypo := Replaced(shore, "roles: {}", `roles: {auditor: ["hill:typo"]}`)
@@ -239,7 +239,7 @@ states:
   granted: {title: Đã cấp | Granted, outcome: done}
 `
 
-func TestAdoptSucceedsAndListsExternalOfficesNotMappedToAnyUnit(t *testing.T) {
+func TestAdoptingProcedureSucceedsAndListsExternalOfficeRolesNotMappedToAnyUnit(t *testing.T) {
 	c := VirtualCity(t)
 	files := []source.File{{Name: "stall.yaml", Text: []byte(marketStall)}}
 	rollout, err := admin.For(c.Operator().InLanguage(i18n.EN)).Adopt(t.Context(), admin.Adoption{Files: files, Districts: []string{"ward"}})

@@ -122,7 +122,7 @@ func TestHolidayPreviewListsExactlyCasesWhoseDueDateMoves(t *testing.T) {
 	}
 }
 
-func TestPreviewCombinesSeveralChangesToOneConfigLog(t *testing.T) {
+func TestLoadPreviewCountsMovedDueDateWhenWardGetsBothProvinceHolidayAndStaffChange(t *testing.T) {
 	p, _ := newStandard(t)
 	p.file("a")
 	// The ward first copies the holiday, and then gets another officer, which moves nothing.
@@ -154,7 +154,7 @@ func TestDryRunOfLoadOrAdoptChangesNeitherDatabaseNorCaches(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestARefusedFileKeepsAllFilesFromLoading(t *testing.T) {
+func TestLoadDistrictsWritesNothingIfAnyFileIsInvalid(t *testing.T) {
 	p, db := newStandard(t)
 	db.Inject(storetest.Fault{})
 	const contradiction = "calendar: weekdays\n"
@@ -217,7 +217,7 @@ func TestLoadResultNamesUnavailableWardWithoutReportingItsChanges(t *testing.T) 
 	wantText(t, fmt.Sprint(effect.Notes), "no answer from b")
 }
 
-func TestAProvinceSeesNoConfidentialCaseOfItsWards(t *testing.T) {
+func TestLoadResultForProvinceOfficerDoesNotCountConfidentialCasesOfWards(t *testing.T) {
 	p, _ := newStandard(t)
 	p.file("a")
 	secret := letterFile(4, "boss")
@@ -255,7 +255,7 @@ func TestLoadPreviewHidesCaseCountOfDistrictThatCallerDoesNotAdminister(t *testi
 	wantOutline(t, effect, "m changed 0, ward changed ?")
 }
 
-func TestPreviewMatchesLoadOnRestoredProvince(t *testing.T) {
+func TestDistrictLoadPreviewReportsSameEffectsAsRealLoadInRestoredDatabase(t *testing.T) {
 	p, _ := newStandard(t)
 	p.file("a")
 	restored := nodeOn(t, p.MustBackUp(backup.Options{}).Store)

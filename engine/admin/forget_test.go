@@ -103,7 +103,7 @@ func TestNoStoredItemMentionsErasedOfficer(t *testing.T) {
 }
 
 // A scheduled merger is stored under the new district, where the same id may belong to somebody else.
-func TestEraseOfficerCoversScheduledMerger(t *testing.T) {
+func TestEraseOfficerRemovesPersonalDataFromScheduledMergerButSparesOtherOfficerWithSameID(t *testing.T) {
 	ctx, c := t.Context(), VirtualCity(t)
 	c.Load(Replaced(wardWithLogin, "chi: {", "cam: {name: Đỗ Cam, roles: [boss]}, chi: {"))
 	c.Load(wardWithLogin) // Cam leaves
@@ -134,7 +134,7 @@ roles: {auditor: [office]}
 	}
 }
 
-func TestEraseOfficerCoversOfficerOnlyInScheduledFile(t *testing.T) {
+func TestEraseOfficerRemovesNameOfOfficerWhoAppearsOnlyInScheduledDistrictFile(t *testing.T) {
 	ctx, c := t.Context(), VirtualCity(t)
 	Must(t, c.Advance(ctx, Monday))
 	schedule(c, Replaced(Ward, "binh: [desk]", "binh: [desk], cam: {name: Đỗ Cam, roles: [desk]}, em: {name: Đỗ Cam Em, roles: [desk]}"))

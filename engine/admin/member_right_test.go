@@ -86,7 +86,7 @@ func stormIn(day int, districts ...string) admin.Closure {
 	return admin.Closure{Districts: districts, From: on, Reason: i18n.Verbatim("Storm")}
 }
 
-func TestMemberDistrictMayChangeOnlyItsStaff(t *testing.T) {
+func TestAdministratorOfDistrictInProvinceIsDeniedConfigChangesOtherThanStaff(t *testing.T) {
 	c := newDelta(t)
 	for name, file := range map[string]string{
 		"hours":        reed + `sessions: [{days: mon-wed, hours: ["08:00-12:00"]}]`,
@@ -144,7 +144,7 @@ func TestAdministratorCannotCreateProvinceOrDelegateRoles(t *testing.T) {
 	}
 }
 
-func TestMemberStaffChangesKeepProvincesChanges(t *testing.T) {
+func TestWardAdministratorCannotUndoProvincesDaysOffOrCancelItsScheduledFile(t *testing.T) {
 	c := newDelta(t)
 	wantDue := openDeed(c, "reed", "an")
 	earlier := exportOf(c, "reed")
@@ -177,7 +177,7 @@ func TestMemberStaffChangesKeepProvincesChanges(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestCloseDaysClosesNothingIfAnyDistrictIsDenied(t *testing.T) {
+func TestCloseDaysAddsNoDayOffIfCallerLacksPermissionForAnyListedDistrict(t *testing.T) {
 	c := newDelta(t)
 	wantDue := openDeed(c, "reed", "an")
 	_, err := admin.For(c.AsOfficer("delta", "son")).CloseDays(t.Context(), stormIn(4, "reed", "ward"))
@@ -210,7 +210,7 @@ func TestEachMergedDistrictKeepsItsOwnPastDaysOff(t *testing.T) {
 	}
 }
 
-func TestJoiningProvinceMovesNoDueDateAndLeavesNoVacancy(t *testing.T) {
+func TestDistrictCannotJoinProvinceIfDueDateWouldMoveOrRoleWouldBeUnstaffed(t *testing.T) {
 	c := newDelta(t)
 	wantDue := openDeed(c, "isle", "binh")
 	join := func() error {

@@ -16,7 +16,7 @@ import (
 
 // A file that is scheduled for Thursday is recorded within the first minute of that date, whichever engine runs. None
 // of its records has an earlier time.
-func TestRunAppliesScheduledFileInFirstMinuteOfItsDate(t *testing.T) {
+func TestRunAppliesScheduledDistrictFileInFirstMinuteOfItsDate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		c := NewCity(t, memory.New(memory.Config{}), nil)
@@ -59,7 +59,7 @@ func TestRunAppliesScheduledFileInFirstMinuteOfItsDate(t *testing.T) {
 }
 
 // A scheduled file that can no longer be recorded blocks no command. It is reported until a better file is loaded.
-func TestFailedScheduledFileIsReportedAndBlocksNoCommand(t *testing.T) {
+func TestScheduledDistrictFileThatFailsToApplyIsReportedAndBlocksNoCommand(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	tuesday := calendar.DateOf(Monday.AddDate(0, 0, 1).Date())

@@ -162,7 +162,7 @@ func BenchmarkCatalogue(b *testing.B) {
 
 // The caller may reuse its buffer when Publish returns, as the HTTP server does. The race
 // detector notices a goroutine that still reads it.
-func TestCallerMayReuseBufferAtOnceAfterPublish(t *testing.T) {
+func TestPublishStopsReadingCallersBufferAtOnceWhenItReturns(t *testing.T) {
 	c := VirtualCity(t)
 	for i := range 20 {
 		text := fmt.Appendf(nil, "procedure: faulty-%d\n", i)

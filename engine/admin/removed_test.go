@@ -8,7 +8,7 @@ import (
 	. "github.com/motcua/motcua/engine/internal/testcity"
 )
 
-func TestErrorForRemovedRoleSaysWhatToDelete(t *testing.T) {
+func TestDistrictFileWithObsoleteRoleIsRejectedWithAdviceToDeleteRole(t *testing.T) {
 	c := VirtualCity(t)
 	_, err := c.TryLoad(strings.Replace(WardWithMail, "roles: [", "roles: [list_keeper, ", 1), admin.LoadOptions{})
 

@@ -87,7 +87,7 @@ func (p testProvince) positionOf(district string) int64 {
 	return found[0].ConfigLog
 }
 
-func TestNewWardRunsProvinceConfigAndItsBackupPassesAuditAlone(t *testing.T) {
+func TestNewWardRunsProvincesProceduresAndItsSingleDistrictBackupPassesAudit(t *testing.T) {
 	p, _ := newStandard(t)
 	p.expectLetter("b", 1, 11)
 
@@ -105,7 +105,7 @@ func TestNewWardRunsProvinceConfigAndItsBackupPassesAuditAlone(t *testing.T) {
 	alone.CheckAudit()
 }
 
-func TestPilotVersionCanBeRolledOutAndWithdrawn(t *testing.T) {
+func TestProcedureVersionPilotedInOneWardCanBeRolledOutToAllAndWithdrawnOnlyFromAll(t *testing.T) {
 	p, _ := newStandard(t)
 	p.adopt(admin.Adoption{Version: 2, Districts: []string{"a"}})
 	p.Load(followingWard("m") + "continues: [a]\n")
@@ -331,7 +331,7 @@ func TestChangingProvinceOfficeHoursKeepsWardsOwnPastOfficeHours(t *testing.T) {
 	}
 }
 
-func TestMembersGetAdoptedCalendarAndKeepOwnDaysOff(t *testing.T) {
+func TestWardsGetCalendarAdoptedByProvinceAndKeepOwnDaysOff(t *testing.T) {
 	p, _ := newStandard(t)
 	p.Load(followingWard("a") + `closures: [{date: "2026-03-04", title: Storm}]`)
 	p.adopt(admin.Adoption{Calendar: stormCalendar(t), On: dayAfter(1)})

@@ -72,7 +72,7 @@ func (unreadable) Open(context.Context, string) (*store.Attachment, error) {
 	return nil, errors.New("the folder does not answer")
 }
 
-func TestFailedReplacementOfAttachmentMarkerStillLeavesMarker(t *testing.T) {
+func TestOtherAttachmentFoldersAreStillRejectedAfterFailedSwitchOfAttachmentStorage(t *testing.T) {
 	st := memory.New(memory.Config{})
 	mark := func(attachments store.Attachments, replace bool) error {
 		eng, err := engine.Open(t.Context(), engine.Config{

@@ -21,7 +21,7 @@ import (
 
 // A trial of a draft uses the district's officers, and invents officers for the missing roles. The district's store
 // does not change.
-func TestTrialLeavesDistrictDataUnchanged(t *testing.T) {
+func TestTrialOfDraftProcedureLeavesRealDistrictDataUnchanged(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	end := func() int64 {
@@ -81,7 +81,7 @@ func TestTrialLeavesDistrictDataUnchanged(t *testing.T) {
 
 // A trial has the district's real officers and their addresses, but its cases are invented. Nothing
 // that happens in it may reach a sender, an observer or the server log.
-func TestTrialSendsNothingToSendersObserversOrLog(t *testing.T) {
+func TestTrialOfDraftProcedureSendsNothingToMailGatewayObserversOrServerLog(t *testing.T) {
 	ctx, mail, log, observed := t.Context(), new(Outbox), new(strings.Builder), 0
 	c := CityWith(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Log: slog.New(slog.NewTextHandler(log, nil)),
@@ -113,7 +113,7 @@ func TestTrialSendsNothingToSendersObserversOrLog(t *testing.T) {
 	}
 }
 
-func TestTrialWorksWhenRoleBindingNamesItsOwnDistrict(t *testing.T) {
+func TestTrialOfDraftProcedureOpensCaseWhenRolesUnitIsPrefixedWithOwnDistrict(t *testing.T) {
 	c := VirtualCity(t)
 	c.Load(strings.NewReplacer(`"police:hq"]`, `"ward:office"]`+"\n  expert: [office]", "chi: [boss]", "chi: [boss, expert]",
 		"procedures:", "procedures:\n  opinion: {version: 1}").Replace(Ward))

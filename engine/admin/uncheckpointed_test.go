@@ -89,7 +89,7 @@ func TestForgedScheduledFileIsNotAppliedAndFailsAudit(t *testing.T) {
 	}
 }
 
-func TestCancelledScheduledFileCannotBeReinserted(t *testing.T) {
+func TestCancelledScheduledDistrictFileIsNotAppliedIfWrittenBackToDatabase(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("1")
 	item := scheduleItem(c, editedFile(c, closing(20)))
@@ -114,7 +114,7 @@ func TestTamperedScheduledMergerIsNotAppliedAndFailsAudit(t *testing.T) {
 	wantDiscrepancy(c, "the change scheduled for 04/03/2026")
 }
 
-func TestScheduledMergerAppliesOnlyIfConfigLogCommitsToIt(t *testing.T) {
+func TestScheduledMergerFileForgedInDatabaseCreatesNoDistrictButProperlyReplacedOneDoes(t *testing.T) {
 	merger := Replaced(Ward, "district: ward", "district: town\ncontinues: [ward]")
 	alone := Replaced(Ward, "district: ward", "district: town")
 	for _, how := range []string{"forged", "replaced", "cancelled and replaced"} {

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
-func TestSupplementMustBeComplete(t *testing.T) {
+func TestApplicantsSupplementIsRejectedUnlessItHasEveryRequestedDocument(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("request",
@@ -39,7 +39,7 @@ func TestSupplementMustBeComplete(t *testing.T) {
 	})
 }
 
-func TestRequestToApplicantListsItsAnswersApartFromOtherActions(t *testing.T) {
+func TestCaseViewListsActionsThatAnswerOfficesRequestSeparatelyFromOtherActions(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		others := func(ofLogin ...string) []string {
 			if v.isReceipt { // it cannot withdraw, under any name
@@ -67,7 +67,7 @@ func TestRequestToApplicantListsItsAnswersApartFromOtherActions(t *testing.T) {
 	})
 }
 
-func TestWithdrawalRequiresLogin(t *testing.T) {
+func TestApplicantCanWithdrawCaseWithLoginButNotWithReceiptCode(t *testing.T) {
 	w := newWorld(t)
 	owner := w.file(w.application(w.login("ann"), "town"), false)
 	withdraw := owner.action("withdraw")
@@ -109,7 +109,7 @@ func TestActionIDActsAsETagAndIdempotencyKey(t *testing.T) {
 	})
 }
 
-func TestAnswerAfterWaitHasLapsedIsConflict(t *testing.T) {
+func TestSupplyingDocumentsAfterCaseHasLapsedReturnsConflictError(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("request", input{"reason": "Where?", "lacks": "plan"})
@@ -207,7 +207,7 @@ func TestCaseViewIsFlaggedIncompleteWhenChildCasesDistrictIsDown(t *testing.T) {
 	})
 }
 
-func TestUploadChecksFileTypeAndOwner(t *testing.T) {
+func TestDisguisedFileTypeAndUseOfAnotherPersonsUploadAreRejected(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		upload := func(name, content string) (applicant.Upload, error) {
 			return v.client.Upload(t.Context(), name, strings.NewReader(content))

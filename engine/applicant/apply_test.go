@@ -109,7 +109,7 @@ func TestApplyRejectsOfficerOnlyInputs(t *testing.T) {
 	w.city.CheckAudit()
 }
 
-func TestANameInAnUploadsIDCannotDisguiseTheFile(t *testing.T) {
+func TestFileNameForgedInUploadIDStillGetsExtensionOfRealFileType(t *testing.T) {
 	w := newWorld(t)
 	application := w.application(w.login("ann"), "town")
 	application.Input["form"] = engine.Attachment{ID: w.scan(w.login("ann"))}.Named("e.exe").ID
@@ -162,7 +162,7 @@ func TestApplyIsIdempotent(t *testing.T) {
 	}
 }
 
-func TestOfferStatesSameTimeLimitAsReceipt(t *testing.T) {
+func TestProcedureDescriptionStatesSameTimeLimitAsApplicationReceipt(t *testing.T) {
 	w := newWorld(t)
 	offer, err := w.login("").Offer(t.Context(), "town", "licence")
 	w.ok(err)

@@ -45,7 +45,7 @@ func TestApplicantSeesStatusAndLatenessChangeAsCaseProgresses(t *testing.T) {
 	})
 }
 
-func TestApologyReachesTheApplicant(t *testing.T) {
+func TestApplicantSeesApologyForDelayWithReasonAndNewPromisedDate(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("apologise", input{"reason": "The square is flooded", "promised": "2026-03-25"})
@@ -212,7 +212,7 @@ func TestLeakCheckHelperDetectsInternalDataInResponses(t *testing.T) {
 	}
 }
 
-func TestOriginalDueDateSurvivesLaterReceiptTime(t *testing.T) {
+func TestOriginalDueDateIsUnchangedWhenSupplementIssuesSecondReceipt(t *testing.T) {
 	w := newWorld(t)
 	w.revise("town", "licence", `"photo?"], to: check}`, `"photo?"], issues: receipt, to: check}`)
 	v := w.file(w.application(w.login("ann"), "town"), false)

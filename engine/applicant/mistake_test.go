@@ -54,7 +54,7 @@ func TestUnreadableUploadCanBeRequestedAgain(t *testing.T) {
 	})
 }
 
-func TestDelayFromSecondDocumentRequestIsConfirmedByOfficeNotApplicant(t *testing.T) {
+func TestWaitForDocumentsIsAttestedByApplicantFirstTimeAndByOfficeSecondTime(t *testing.T) {
 	w := newWorld(t)
 	askingOnce(w)
 	v := w.file(w.application(w.login("ann"), "town"), false)
@@ -73,7 +73,7 @@ func TestDelayFromSecondDocumentRequestIsConfirmedByOfficeNotApplicant(t *testin
 	v.want("who vouches for the two waits", vouchers, "[applicant office]")
 }
 
-func TestRequestThatIsTakenBackDisappearsForTheApplicant(t *testing.T) {
+func TestDocumentRequestUndoneByOfficeDisappearsFromApplicantsView(t *testing.T) {
 	forBothAfter(t, askingOnce, func(v *visitor) {
 		v.accept()
 		before := summary(v.seen())
@@ -94,7 +94,7 @@ func TestRequestThatIsTakenBackDisappearsForTheApplicant(t *testing.T) {
 	})
 }
 
-func TestFileIsWithheldWhileItsCorrectionIsPending(t *testing.T) {
+func TestApplicantCannotDownloadResultFileWhileItsCorrectionAwaitsApproval(t *testing.T) {
 	tests := []struct{ name, issue, answer, want string }{
 		{"confirmed", "grant", engine.Confirm, "hers, receipt"},
 		{"declined", "grant", engine.Decline, "a stranger's, receipt"},
@@ -120,7 +120,7 @@ func TestFileIsWithheldWhileItsCorrectionIsPending(t *testing.T) {
 	}
 }
 
-func TestCorrectionOfAValueWithholdsNoFile(t *testing.T) {
+func TestResultFileStaysVisibleWhileCorrectionOfApplicantsNameAwaitsApproval(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("grant", input{"signed": v.pdf("licence")})
@@ -130,7 +130,7 @@ func TestCorrectionOfAValueWithholdsNoFile(t *testing.T) {
 	})
 }
 
-func TestReceiptCodeOpensSlipsWithoutPersonalDetails(t *testing.T) {
+func TestSlipsOpenedWithReceiptCodeOmitAddressPhoneAndFormValues(t *testing.T) {
 	w := newWorld(t)
 	application := w.application(w.login("ann"), "town")
 	application.Input["address"] = "3 Mill Lane"

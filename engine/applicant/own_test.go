@@ -193,7 +193,7 @@ func TestActionAndDocumentIDsCreatedAfterBackupAreRejectedAfterRestore(t *testin
 	})
 }
 
-func TestAccessLogNamesOnlyWhatWasShown(t *testing.T) {
+func TestAccessLogRecordsApplicantsReadWithoutTheirIDAndOmitsFailedLookup(t *testing.T) {
 	w := newWorld(t)
 	v := w.file(w.application(w.login("ann"), "town"), false)
 
@@ -206,7 +206,7 @@ func TestAccessLogNamesOnlyWhatWasShown(t *testing.T) {
 	w.want("the log has her id", strings.Contains(w.reads.String(), "=ann"), false)
 }
 
-func TestCaseListIsNotTruncated(t *testing.T) {
+func TestApplicantsCaseIsListedEvenBehindThousandDeskFiledCasesWithSameApplicantID(t *testing.T) {
 	w := newWorld(t)
 	v := w.file(w.application(w.login("ann"), "town"), false)
 	v.office("withdraw", nil)

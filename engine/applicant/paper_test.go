@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/errs"
 )
 
-func TestResultIsDeliveredOnline(t *testing.T) {
+func TestApplicantCanDownloadResultFilesWithoutChangingCaseStatusOrJournal(t *testing.T) {
 	forBoth(t, func(v *visitor) {
 		v.accept()
 		v.office("grant", input{"signed": []string{v.pdf("page 1"), v.pdf("page 2")}})
@@ -31,7 +31,7 @@ func TestResultIsDeliveredOnline(t *testing.T) {
 	})
 }
 
-func TestReceiptCannotDownloadResultMeantForCollection(t *testing.T) {
+func TestResultToBeCollectedOrPostedCannotBeDownloadedWithReceiptCode(t *testing.T) {
 	for _, resultBy := range []string{"", "post"} {
 		w := newWorld(t)
 		application := w.application(w.login("ann"), "town")
@@ -52,7 +52,7 @@ func TestReceiptCannotDownloadResultMeantForCollection(t *testing.T) {
 	}
 }
 
-func TestReopeningReissueOrErasureRemovesResultPaper(t *testing.T) {
+func TestApplicantLosesAccessToResultFileAfterReopeningReissueOrErasure(t *testing.T) {
 	tests := []struct {
 		name, issue, undo string
 		answers           input
@@ -185,7 +185,7 @@ func TestResultsOfChildrenAreDeliveredWithParentsResult(t *testing.T) {
 	})
 }
 
-func TestConfidentialCaseNeedsReceiptAndHidesReasonsAndPapers(t *testing.T) {
+func TestConfidentialCaseOpensOnlyWithReceiptCodeAndHidesReasonsAndDocuments(t *testing.T) {
 	w := newWorld(t)
 	opening := engine.Opening{Procedure: "report", Applicant: "ann", Command: engine.Command{Actor: "alice"}}
 	opened, err := w.city.Operator().InDistrict("town").OpenCase(t.Context(), opening)

@@ -109,7 +109,7 @@ func TestMisspelledInputSuggestsOnlyFieldsThatApplicantMayFill(t *testing.T) {
 	w.want("the suggestions", strings.Count(err.Error(), "nearest"), 1)
 }
 
-func TestArchiveSearchShowsPaymentInstructionsAndThenFeeReceipt(t *testing.T) {
+func TestApplicantForArchiveSearchSeesPaymentInstructionsAndThenFeeReceipt(t *testing.T) {
 	v := fileInWard(t, "archive-search", input{"subject": "The mill"})
 	v.office("charge", input{"fee_due": 15, "reason": "Pay at the till", "invoice": v.pdf("invoice")})
 	v.want("how to pay", v.seen().Asks[0].Reason, "Pay at the till")
@@ -144,7 +144,7 @@ func acceptedBirth(t *testing.T, resultBy string) *visitor {
 	return v
 }
 
-func TestParentSeesTheCorrectedDraftAndLearnsOfAReissue(t *testing.T) {
+func TestBirthRegistrationApplicantSeesCorrectedDraftAndIsWarnedWhenResultIsReissued(t *testing.T) {
 	v := acceptedBirth(t, "online")
 	v.office("submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})
 	v.wantSaid("we will record «Silence is consent»")
@@ -160,7 +160,7 @@ func TestParentSeesTheCorrectedDraftAndLearnsOfAReissue(t *testing.T) {
 	v.wantSaid("do not use any copy of that one. The case is being processed.")
 }
 
-func TestRefusalIsNeverCalledAResult(t *testing.T) {
+func TestApplicantSeesRefusalDocumentLabelledAsRefusalRatherThanResult(t *testing.T) {
 	v := acceptedBirth(t, "post")
 	v.act("anh", v.number, engine.Erase, input{"field": "address", "reason": marker})
 	v.want("the address is lacking", v.seen().LacksAddress, true)
@@ -194,7 +194,7 @@ func (v *visitor) wantLacking(key, ref, event string, answers input) {
 	}
 }
 
-func TestDeliveryMethodRequiresItsFileOrAddress(t *testing.T) {
+func TestOnlineDeliveryRequiresResultFileAndPostalDeliveryRequiresAddress(t *testing.T) {
 	v := acceptedBirth(t, "online")
 	v.want("the fee", strings.HasPrefix(v.seen().Fee, "Free when registered in time"), true)
 	v.office("submit", input{"personal_number": "001226000001", "draft": v.pdf("draft")})

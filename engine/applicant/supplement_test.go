@@ -64,7 +64,7 @@ func TestSupplementAddsFilesAndCorrectionReplacesThem(t *testing.T) {
 	v.want("with a file that came twice", v.pagesOfPlan(), "[whole 4]")
 }
 
-func TestSupplementBringsNoErasedFileBack(t *testing.T) {
+func TestSupplementingErasedDocumentKeepsOnlyNewlySuppliedFile(t *testing.T) {
 	v := askedForPlanAgain(t, 3)
 	v.office(engine.Erase, input{"field": "plan", "reason": marker})
 	v.office("supplied", input{"plan": v.pdf("new")})

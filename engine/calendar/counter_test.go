@@ -44,7 +44,7 @@ func withOverrides(t *testing.T, base *calendar.Calendar, o calendar.Overrides) 
 }
 
 // However a district file writes its Saturday hours, they count towards no time limit.
-func TestCounterHoursDoNotCountTowardsLimits(t *testing.T) {
+func TestWeekendServiceDeskHoursDoNotCountTowardsTimeLimits(t *testing.T) {
 	for name, items := range map[string][]string{
 		"a line of its own": {"mon-fri 08:00-12:00 13:00-17:00", "sat 08:00-12:00"},
 		"one line":          {"mon-sat 08:00-12:00 13:00-17:00"},
@@ -72,7 +72,7 @@ func TestCounterHoursDoNotCountTowardsLimits(t *testing.T) {
 	}
 }
 
-func TestCounterHoursFollowSeasonsAndClosures(t *testing.T) {
+func TestWeekendServiceDeskHoursVaryBySeasonAndExcludeClosures(t *testing.T) {
 	c := withOverrides(t, shipped(t, "vietnam"), calendar.Overrides{
 		Sessions: sessions(t, "sat 07:00-11:00 06-01..08-31", "sat 08:00-12:00"),
 		Closures: []calendar.Closure{
@@ -117,7 +117,7 @@ func TestDistrictHoursDoNotChangeWhichDaysCountAsWorkingDays(t *testing.T) {
 	}
 }
 
-func TestCounterHoursAreStored(t *testing.T) {
+func TestWeekendServiceDeskHoursSurviveJSONRoundTrip(t *testing.T) {
 	c := withOverrides(t, shipped(t, "weekdays"), calendar.Overrides{Sessions: sessions(t, "mon-sat 08:00-12:00")})
 	if want := `"counter":[{"days":"sat","hours":["08:00-12:00"]}]`; !strings.Contains(c.JSON(), want) {
 		t.Errorf("%s lacks %s", c.JSON(), want)

@@ -12,7 +12,7 @@ import (
 
 func init() { testenv.FixProperties(20) }
 
-func TestParseInstant(t *testing.T) {
+func TestParseInstantConvertsISOTimestampsToUTCAndRejectsMalformedOnes(t *testing.T) {
 	for in, want := range map[string]string{
 		"2026-03-02T08:30":                         "2026-03-02T01:30:00Z",
 		"2026-03-02 08:30":                         "2026-03-02T01:30:00Z",
@@ -42,7 +42,7 @@ func TestParseInstant(t *testing.T) {
 	}
 }
 
-func TestInstantsRoundTrip(t *testing.T) {
+func TestParseInstantRecoversFormattedTimeAtAnyUTCOffset(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := time.UnixMicro(rapid.Int64Range(-60e15, 250e15).Draw(t, "µs")).UTC()
 		o := rapid.IntRange(-14*60, 14*60).Draw(t, "offset")

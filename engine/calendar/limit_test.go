@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-func TestParseLimit(t *testing.T) {
+func TestParseLimitNormalisesTimeUnitsAndRejectsMalformedText(t *testing.T) {
 	for _, x := range []struct {
 		in   string
 		want calendar.Limit
@@ -77,7 +77,7 @@ func TestLimitTextRoundTrips(t *testing.T) {
 	})
 }
 
-func TestLimitTextIsReadableInBothLanguages(t *testing.T) {
+func TestTimeLimitIsFormattedInVietnameseAndEnglish(t *testing.T) {
 	for in, want := range map[string]string{
 		"8 working hours":              "8 giờ làm việc | 8 working hours",
 		"90 working minutes":           "90 phút làm việc | 90 working minutes",
@@ -104,7 +104,7 @@ func TestUnitKindReturnsCountingMethodOfEachTimeUnit(t *testing.T) {
 	}
 }
 
-func TestRuleLimitConvertsValidRulesAndRejectsOthers(t *testing.T) {
+func TestRuleLimitBuildsTimeLimitFromUnitNameAndCountAndRejectsInvalidOnes(t *testing.T) {
 	for _, x := range []struct {
 		rule string
 		n    int64

@@ -131,7 +131,7 @@ func TestDurationsAreExactToMicrosecond(t *testing.T) {
 }
 
 // OpenDays counts the open dates after the date of its first argument, up to and including the date of its second.
-func TestOpenDaysEqualsOracle(t *testing.T) {
+func TestOpenDayCountMatchesDayByDayReferenceImplementation(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c, o := must(t, d), newOracle(d)

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestPoolSharesTablesWithoutChangingCalendars(t *testing.T) {
+func TestPoolSharesLookupTablesOnlyBetweenCalendarsThatDifferJustInName(t *testing.T) {
 	const text = `{"name":"a","edition":"1","title":{"vi":"L","en":"C"},"offset":"+07:00","from":"2026-01-01","to":"2026-12-31",` +
 		`"sessions":[{"days":"mon-fri","hours":["08:00-12:00"]}]}`
 	first, err := new(Pool).Read(text)

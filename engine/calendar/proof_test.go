@@ -95,7 +95,7 @@ func TestDueDateExplanationCountsSameDaysAndMinutesAsCalculation(t *testing.T) {
 	})
 }
 
-func TestProofTextExplainsEachDayInBothLanguages(t *testing.T) {
+func TestDueDateExplanationDescribesEachDayInVietnameseAndEnglish(t *testing.T) {
 	c := shipped(t, "vietnam")
 	p, err := c.Proof(row{limit: "7 working days", start: "2026-08-18T10:00", pauses: "2026-08-22T16:00..2026-08-26T09:00"}.question(t))
 	if err != nil {
@@ -203,7 +203,7 @@ func TestDueDateIsProvisionalIfItDependsOnUnconfirmedCalendarDays(t *testing.T) 
 }
 
 // A century of days with ten thousand pauses is still answered quickly.
-func TestProofOfCenturyWithManyPausesIsFast(t *testing.T) {
+func TestDueDateExplanationForCenturyWithTenThousandPausesIsComputedQuickly(t *testing.T) {
 	c := shipped(t, "weekdays")
 	start := at("1970-01-05T09:00")
 	q := calendar.Question{Limit: limit(t, "30000 working days"), Start: start}
@@ -229,7 +229,7 @@ func TestProofOfCenturyWithManyPausesIsFast(t *testing.T) {
 	}
 }
 
-func TestProofShowsPauseThatBeginsAtStart(t *testing.T) {
+func TestDueDateExplanationShowsPauseThatBeginsWhenTimerStarts(t *testing.T) {
 	q := row{limit: "2 hours", start: "2026-03-02T09:00", pauses: "2026-03-02T09:00.."}.question(t)
 	q.Running = true
 	p, err := shipped(t, "weekdays").Proof(q)

@@ -45,7 +45,7 @@ func errText(err error) string {
 	return err.Error()
 }
 
-func TestDueDateEqualsOracle(t *testing.T) {
+func TestDueDateMatchesReferenceImplementationOnRandomCalendars(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c := must(t, d)
@@ -61,7 +61,7 @@ func TestDueDateEqualsOracle(t *testing.T) {
 
 // This tests the comparison itself. For each rule that is broken in the oracle, some question must get a different
 // answer from the calendar.
-func TestOracleNoticesBrokenRules(t *testing.T) {
+func TestDueDateComparisonDetectsEachBugPlantedInReferenceImplementation(t *testing.T) {
 	broken := []string{
 		"pause includes its end",
 		"start's date counted",
@@ -191,7 +191,7 @@ func TestInstantOutsideOfficeHoursMovesToAdjacentCloseOrOpening(t *testing.T) {
 }
 
 // The office hours change up to four times, within the weeks that the questions count or at the calendar's edge.
-func TestDatedHoursEqualOracle(t *testing.T) {
+func TestDueDateMatchesReferenceImplementationWhenOfficeHoursChangeDuringTimeLimit(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		until := d.From - 2

@@ -11,7 +11,7 @@ import (
 
 // These are bugs that users of other systems reported, each with the correct due date. The dates are in March 2026, in
 // the calendar "weekdays".
-func TestBugsReportedInOtherSystemsDoNotOccur(t *testing.T) {
+func TestDueDatesAreCorrectAroundLunchBreaksClosedHoursAndPausesThatBrokeOtherSystems(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{"a day taken as 24 open hours", "1 working day", "2026-03-02T09:00", "", "2026-03-03T17:00"},
 		{"24 open hours", "24 working hours", "2026-03-02T09:00", "", "2026-03-05T09:00"},
@@ -55,7 +55,7 @@ func TestDayCanBeClosedFromGivenHour(t *testing.T) {
 }
 
 // Reported: counting was right only if Monday and Thursday were open.
-func TestCountingWorksForOfficeOpenOnlyTuesdayAndThursday(t *testing.T) {
+func TestDueDateCountsOnlyOpenDaysForOfficeOpenTuesdayAndThursday(t *testing.T) {
 	days, _ := calendar.ParseWeekdays("tue, thu")
 	base := shipped(t, "weekdays")
 	c, err := base.WithOverrides(calendar.Overrides{
@@ -69,7 +69,7 @@ func TestCountingWorksForOfficeOpenOnlyTuesdayAndThursday(t *testing.T) {
 }
 
 // Reported: all tenants shared one set of opening hours.
-func TestDistrictsKeepSeparateOfficeHoursInParallel(t *testing.T) {
+func TestConcurrentDueDateCalculationsUseEachDistrictsOwnOfficeHours(t *testing.T) {
 	base := shipped(t, "weekdays")
 	days, _ := calendar.ParseWeekdays("mon-fri")
 	early, err := base.WithOverrides(calendar.Overrides{
@@ -99,7 +99,7 @@ func TestDistrictsKeepSeparateOfficeHoursInParallel(t *testing.T) {
 }
 
 // Reported: an offset was relabelled instead of converted.
-func TestOffsetsAreConverted(t *testing.T) {
+func TestWorkingTimeBetweenTimestampsAccountsForTheirDifferentUTCOffsets(t *testing.T) {
 	c := shipped(t, "weekdays")
 	if got := c.Between(at("2026-03-02T08:30:00+07:00"), at("2026-03-02T02:00:00Z")); got != 30*time.Minute {
 		t.Errorf("between: %v", got)

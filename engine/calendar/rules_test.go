@@ -4,7 +4,7 @@ import "testing"
 
 // Each row checks one rule for counting a time limit. 2 March 2026 is a Monday, and the calendar "weekdays" has no
 // holidays.
-func TestDueFollowsCountingRules(t *testing.T) {
+func TestDueDateMatchesWorkedExamplesForEachTimeUnitAndCutOff(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{"the start's date is never counted", "1 working day", "2026-03-02T00:00", "", "2026-03-03T17:00"},
 		{"nor after hours", "1 working day", "2026-03-02T23:59", "", "2026-03-03T17:00"},
@@ -51,7 +51,7 @@ func TestDueFollowsCountingRules(t *testing.T) {
 	})
 }
 
-func TestDueFollowsPauseRules(t *testing.T) {
+func TestPauseExtendsDayBasedTimeLimitOnlyByDaysWhoseEndItCovers(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{
 			"a pause over the close uncounts the day, however short",
@@ -116,7 +116,7 @@ func TestDueFollowsPauseRules(t *testing.T) {
 	})
 }
 
-func TestRestartLimitCountsFromZeroAfterPause(t *testing.T) {
+func TestRestartingTimeLimitCountsFromZeroAfterPause(t *testing.T) {
 	check(t, shipped(t, "weekdays"), []row{
 		{"no pause", "restart 2 working days", "2026-03-02T09:00", "", "2026-03-04T17:00"},
 		{"again from zero", "restart 2 working days", "2026-03-02T09:00", "2026-03-04T10:00..2026-03-05T09:00", "2026-03-09T17:00"},

@@ -23,7 +23,7 @@ func TestParseTypedInstantAcceptsCommonFormatsAndRejectsInvalid(t *testing.T) {
 	}
 }
 
-func TestAZoneWritesAndReadsDatesInItsOrder(t *testing.T) {
+func TestZoneFormatsAndParsesDatesInConfiguredDayMonthYearOrder(t *testing.T) {
 	april := calendar.DateOf(2026, time.April, 7)
 	formats := map[calendar.DateOrder]string{
 		calendar.DayFirst:   "07/04/2026",

@@ -139,7 +139,7 @@ func TestDueDatesAroundDaylightSavingChangesMatchTimeZoneDatabase(t *testing.T) 
 	}
 }
 
-func TestParseTypedInstantHandlesDaylightSavingChanges(t *testing.T) {
+func TestParseTypedInstantRejectsTimeSkippedByDSTAndPicksFirstOfRepeatedTimes(t *testing.T) {
 	london := shipped(t, "england").Zone()
 	for typed, want := range map[string]string{
 		"2026-06-09 00:30":       "2026-06-08T23:30:00Z",

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 )
 
-func TestACloneHasEveryField(t *testing.T) {
+func TestCaseCloneCopiesEveryField(t *testing.T) {
 	var c casefile.Case
 	fill(reflect.ValueOf(&c).Elem(), new(int))
 	if clone := c.Clone(); !reflect.DeepEqual(clone, &c) {

@@ -182,7 +182,7 @@ func TestSameCommandsProduceEquivalentJournalsInDifferentDistricts(t *testing.T)
 	}
 }
 
-func TestDistrictComparisonDetectsAlteredProcedure(t *testing.T) {
+func TestComparingRandomCasesInTwoDistrictsDetectsThatOneHasAlteredProcedure(t *testing.T) {
 	text, err := os.ReadFile(catalogue + "/certified-copy.yaml")
 	if err != nil {
 		t.Fatal(err)

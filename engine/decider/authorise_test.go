@@ -87,7 +87,7 @@ func TestForwardingCaseBetweenUnitsKeepsItsStateAndStepDueDate(t *testing.T) {
 	w.due(t, "visit", "2026-03-04 09:00")
 }
 
-func TestUnitMustBeChosenOnceWhenSeveralHaveRole(t *testing.T) {
+func TestOpeningCaseRequiresChoosingUnitIfSeveralHaveRoleAndChoiceIsRemembered(t *testing.T) {
 	w := newWorld(t, "permit")
 	r := w.refused(t, "2026-03-02 09:00", "dao open application owner_name=An floors=3", casefile.CodeNameTheUnit)
 	if !slices.Equal(r.Names, []string{"north", "south"}) || !slices.Equal(r.Allowed, []string{"open"}) {

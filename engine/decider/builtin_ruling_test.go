@@ -16,7 +16,7 @@ func (w *world) ruling(actor string, ruling journal.Ruling) *Command {
 	return cmd
 }
 
-func TestUnauthorisedOrInvalidRulingIsRefused(t *testing.T) {
+func TestRulingOnDelayResponsibilityIsRefusedForUnauthorisedActorOrInvalidTerms(t *testing.T) {
 	from, now := at("2026-03-02 10:00"), at("2026-03-04 10:00")
 	for name, tc := range map[string]struct {
 		change func(*Command)

@@ -47,7 +47,7 @@ func eventsInSource(t *testing.T) (constants []string, inTable map[string]bool) 
 	return constants, inTable
 }
 
-func TestEveryBuiltinEventHasTableRow(t *testing.T) {
+func TestEveryBuiltinEventConstantHasEntryInBuiltinCommandTable(t *testing.T) {
 	constants, inTable := eventsInSource(t)
 	commands := slices.DeleteFunc(constants, func(name string) bool { return slices.Contains(otherEvents, name) })
 	for _, name := range commands {
@@ -82,7 +82,7 @@ func flawOf(b builtin) string {
 	return ""
 }
 
-func TestEveryBuiltinTableRowIsComplete(t *testing.T) {
+func TestNoBuiltinCommandDefinitionLacksRequiredField(t *testing.T) {
 	for _, b := range builtins {
 		if flaw := flawOf(b); flaw != "" {
 			t.Errorf("built-in event %s %s", b.event, flaw)
@@ -95,7 +95,7 @@ func TestEveryBuiltinTableRowIsComplete(t *testing.T) {
 	}
 }
 
-func TestOptionDoesNotAliasBuiltinTable(t *testing.T) {
+func TestMutatingReturnedCommandOptionDoesNotChangeBuiltinCommandTable(t *testing.T) {
 	o := builtinOption(journal.EventForward)
 	o.By[0] = "anybody"
 	o.Needs[0].Optional = true

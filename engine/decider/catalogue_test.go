@@ -23,8 +23,8 @@ func init() { testenv.FixProperties(20) }
 // catalogue is where the shipped procedures are.
 const catalogue = "../../procedures/catalogue"
 
-// TestInvariantsHoldForShippedProcedures runs the laws on random cases of the real procedures.
-func TestInvariantsHoldForShippedProcedures(t *testing.T) {
+// TestRandomCasesOfShippedProceduresSatisfyDeciderInvariants runs the laws on random cases of the real procedures.
+func TestRandomCasesOfShippedProceduresSatisfyDeciderInvariants(t *testing.T) {
 	onTheCatalogue(t, func(r *rapid.T, h *history) {
 		if h.wander(r, t); h.c.Started() {
 			h.checkLaws(r, t)

@@ -138,7 +138,7 @@ func (w *world) expectSameAgain(tb testing.TB) {
 	}
 }
 
-func TestOfficeThatOwnsStateTriggersItsTransition(t *testing.T) {
+func TestAnswerOfExternalOfficeAdvancesCaseFromStateDelegatedToThatOffice(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	sent := w.journal[1]
 	if sent.Assignee.Office != (journal.Office{Name: "place", District: "hill"}) || sent.Handover != (journal.Handover{From: "desk", To: "hill:place"}) {
@@ -227,7 +227,7 @@ func TestFetchingCaseBackFromExternalOfficeRecallsRequestToIt(t *testing.T) {
 	}
 }
 
-func TestCorrectingPlaceRecallsRequestAndSendsNewOneToNewDistrict(t *testing.T) {
+func TestCorrectingCasesDistrictFieldRecallsDelegatedStepsAndSendsThemToNewDistrict(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	first := w.c.OpenStepsRequest().ID
 
@@ -257,7 +257,7 @@ func TestCommandRefusedForBadUnitLeavesNothingInReusedDecisionBuffer(t *testing.
 	}
 }
 
-func TestSupersededRequestDoesNotBlockDeskAfterPlaceIsCorrected(t *testing.T) {
+func TestRecalledRequestDoesNotBlockDeskFromRecordingStepAfterDistrictFieldIsCorrected(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	again := w.cmd("dao " + journal.EventRequestAsk + " reason=lost")
 	again.Request.Name = "measure"
@@ -313,7 +313,7 @@ func (w *world) reopenedBy(tb testing.TB, when string, office *world) {
 	}
 }
 
-func TestCorrectingPlaceRecallsEarlierRequestThatOfficeReopened(t *testing.T) {
+func TestCorrectingCasesDistrictFieldRecallsEarlierRequestThatOfficeReopened(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	correctPlace := func(when, place string) {
 		w.do(t, when, "duc "+journal.EventCorrect+" reason=slip place="+place)
@@ -337,7 +337,7 @@ func TestCorrectingPlaceRecallsEarlierRequestThatOfficeReopened(t *testing.T) {
 	}
 }
 
-func TestCaseWaitingForOpinionsIgnoresReopenedRequestForEarlierSteps(t *testing.T) {
+func TestCaseFinishesOnLastOpinionEvenIfEarlierRequestForDelegatedStepsWasReopened(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	office := w.openLastRequest(t)
 	office.do(t, "2026-03-02 10:00", "han survey")
@@ -367,7 +367,7 @@ func TestDelegatedStepGoesToRequestedUnitOnlyIfItHasRequiredRole(t *testing.T) {
 	}
 }
 
-func TestADistrictWithoutAUnitForALaterStepRefusesTheRequest(t *testing.T) {
+func TestDistrictRefusesDelegatedStepsIfItHasNoUnitForOneOfLaterSteps(t *testing.T) {
 	w := atOffice(t, boundary, "hill")
 	office, opening := w.lastRequest(t)
 

@@ -153,7 +153,7 @@ func TestInvalidAskExtendOrRecallOfRequestIsRefused(t *testing.T) {
 	}
 }
 
-func TestARecalledRequestIsNotAwaited(t *testing.T) {
+func TestCaseAdvancesOnceItsLastUnansweredOpinionRequestIsRecalled(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.manage(t, "2026-03-02 10:00", "duc request.ask power", "")
 	safety.do(t, "2026-03-03 09:00", "phuc agree")
@@ -164,7 +164,7 @@ func TestARecalledRequestIsNotAwaited(t *testing.T) {
 	w.isIn(t, "sign", 2)
 }
 
-func TestAChosenOfficeHasAtLeastFiveWorkingDays(t *testing.T) {
+func TestAdHocConsultedOfficeGetsAtLeastFiveWorkingDaysToAnswer(t *testing.T) {
 	for given, want := range map[string]string{
 		"":           "2026-03-09 17:00",
 		"2026-02-27": "2026-03-09 17:00",
@@ -219,7 +219,7 @@ func TestConsultationFormStillListsAdHocOfficeThatObjected(t *testing.T) {
 	}
 }
 
-func TestAnswerOfChosenOfficeTriggersNoTransition(t *testing.T) {
+func TestAnswerToAdHocConsultationDoesNotTriggerAfterAnyChildTransition(t *testing.T) {
 	const first = "first: {title: Ý kiến đầu | First answer, after: any child, to: sign}\n      "
 	w := newWorld(t, strings.Replace(banner, "heard:", first+"heard:", 1))
 	w.do(t, "2026-03-02 09:00", "duc open lit=false")
@@ -231,7 +231,7 @@ func TestAnswerOfChosenOfficeTriggersNoTransition(t *testing.T) {
 	}
 }
 
-func TestAnswerToAdHocConsultationCountsAsAttestedByAskingOffice(t *testing.T) {
+func TestAnswerToAdHocConsultationIsAttestedByOwnOfficeRatherThanIndependently(t *testing.T) {
 	w, _ := askingSafety(t)
 	w.manage(t, "2026-03-02 10:00", "duc request.ask elsewhere:board", "")
 	if got := w.c.AttesterOfAnswer(&w.c.Children[1]); got != journal.AttestedByOffice {
@@ -274,7 +274,7 @@ func TestACaseWaitsForARequiredOpinionThatIsAskedForAgain(t *testing.T) {
 }
 
 // The case is suspended from Tuesday evening to Thursday evening, which costs the opinion two whole days.
-func TestRequestPausesWithItsCaseHoweverLateItIsNotified(t *testing.T) {
+func TestSuspendingCaseExtendsOpinionRequestsDueDateEquallyEvenIfNoticeArrivesLate(t *testing.T) {
 	for name, arrivals := range map[string][]string{
 		"at once": {"2026-03-03 18:00", "2026-03-05 18:00"},
 		"late":    {"2026-03-06 16:00", "2026-03-06 16:30"},
@@ -433,7 +433,7 @@ func TestUndoingSuspensionResumesRequestsToOtherOffices(t *testing.T) {
 	safety.due(t, "answer", "2026-03-06 17:00")
 }
 
-func TestASuspendedRequestEndsWhenItIsNoLongerNeeded(t *testing.T) {
+func TestSuspendedOpinionRequestIsRecalledWhenParentCaseEnds(t *testing.T) {
 	w, safety := askingSafety(t)
 	w.do(t, "2026-03-03 18:00", "duc halt reason=court")
 	w.deliver(t, "2026-03-03 18:00", 1, safety)
@@ -636,7 +636,7 @@ func TestAnsweredRequestIsNotLeftSuspendedAfterParentCaseResumes(t *testing.T) {
 	safety.expectSameAgain(t)
 }
 
-func TestResumptionDeliveredAfterReopeningStillCounts(t *testing.T) {
+func TestChildCaseCanResumeWhenParentsResumptionNoticeArrivesAfterItsReopeningNotice(t *testing.T) {
 	child := newWorld(t, banner)
 	child.c.Parent = journal.CaseRef{Case: "parent", District: "d1"}
 	child.do(t, "2026-03-02 09:00", "duc open lit=false")
@@ -667,7 +667,7 @@ func (w *world) offersToAsk(t *testing.T, when, officer string) (names []string,
 	return names, true
 }
 
-func TestAskingIsNotOfferedIfThereIsNobodyToAsk(t *testing.T) {
+func TestConsultCommandIsNotOfferedIfThereIsNoOtherOfficeToAsk(t *testing.T) {
 	withoutOpinion, _, _ := strings.Cut(boundary, "  consult:\n")
 	w := newWorld(t, withoutOpinion+"  consult: {title: Xong | Done, outcome: done}\n")
 	w.org = timeline(t, organisation.File{

@@ -130,7 +130,7 @@ func (w *world) correctGas(t *testing.T, when string) {
 	w.do(t, when, confirmer+" "+journal.EventConfirm)
 }
 
-func TestCorrectionDuringWaitRequestsOpinionWithoutLeavingState(t *testing.T) {
+func TestCorrectingFieldDuringConsultationRequestsNewlyRequiredOpinionInSameState(t *testing.T) {
 	w := consultedStall(t, "gas=false width=3 opens_on=2026-03-20")
 	if w.c.Requires(w.m, "fire") || !w.c.Requires(w.m, "roads") {
 		t.Error("only the roads office is required for a stall without gas")
@@ -155,7 +155,7 @@ func TestOpinionIsNotRequestedBeforeCaseReachesConsultationState(t *testing.T) {
 	w.stands(t, "study", "")
 }
 
-func TestACaseGoesBackToWaitForAnOpinionThatBecomesRequired(t *testing.T) {
+func TestCaseReturnsToConsultationStateWhenFieldChangeRequiresAnotherOpinion(t *testing.T) {
 	for name, learn := range map[string]func(*world){
 		"by a correction": func(w *world) { w.correctGas(t, "2026-03-02 14:00") },
 		"by a move":       func(w *world) { w.do(t, "2026-03-02 14:00", "le note_gas gas=true") },
@@ -201,7 +201,7 @@ func TestOpinionThatBecomesRequiredAfterResultIsRequestedOnlyOnReissue(t *testin
 	w.stands(t, "wait", "roads fire")
 }
 
-func TestCaseLeavingRefusalPathFirstWaitsForRequiredOpinions(t *testing.T) {
+func TestReconsideredRefusalReturnsCaseToConsultationIfRequiredOpinionIsMissing(t *testing.T) {
 	w := undecidedStall(t)
 	w.do(t, "2026-03-02 14:00", "le doubt")
 	w.do(t, "2026-03-02 15:00", "le note_gas gas=true")
@@ -300,7 +300,7 @@ func TestResubmittedCaseRecordsUnresolvedObjectionsOfEarlierCase(t *testing.T) {
 	}
 }
 
-func TestTheApplicantSuppliesDocumentsBeforeTheCaseGoesBack(t *testing.T) {
+func TestCaseReturnsToConsultationOnlyAfterApplicantSuppliesRequestedDocuments(t *testing.T) {
 	text := strings.Replace(market, "      doubt:", `      request:
         {title: Yêu cầu | Ask, needs: [reason, lacks], issues: supplement_request, to: supplement}
       doubt:`, 1)

@@ -92,7 +92,7 @@ func TestParentCaseOpensChildCasesAndProceedsWhenAllHaveEnded(t *testing.T) {
 	}
 }
 
-func TestFirstObjectingChildTriggersTransition(t *testing.T) {
+func TestFirstChildCaseToObjectTriggersParentsObjectionTransition(t *testing.T) {
 	w, fire, water := consulting(t)
 	fire.do(t, "2026-03-03 10:00", "phuc object finding=unsafe")
 	w.ended(t, "2026-03-03 10:05", fire)
@@ -215,7 +215,7 @@ func unlifted(journalEntries []journal.Entry) []string {
 	return out
 }
 
-func TestSuspendedParentTakesTransitionWhenResumed(t *testing.T) {
+func TestSuspendedParentCaseWhoseChildCasesEndedAdvancesOnlyWhenResumed(t *testing.T) {
 	w, fire, water := consulting(t)
 	w.do(t, "2026-03-03 09:00", "lam suspend reason=x")
 	fire.do(t, "2026-03-03 10:00", "phuc agree finding=safe")
@@ -306,7 +306,7 @@ func TestReopenedChildCaseIgnoresRepeatedParentEndedNoticeButObeysNewOne(t *test
 	}
 }
 
-func TestCallersCannotSendTheEnginesEvents(t *testing.T) {
+func TestEngineOnlyEventsAreRefusedFromOfficersApplicantsAndParentCases(t *testing.T) {
 	_, fire, _ := consulting(t)
 	for _, actor := range []string{"phuc", "stranger", journal.Applicant, journal.Parent} {
 		for _, event := range []string{journal.EventParentEnded, journal.EventChildEnded, journal.EventChildNotified, journal.EventRecompute} {
@@ -333,7 +333,7 @@ func TestParentCaseProceedsWhenChildCasesTimeOutWithoutAnswer(t *testing.T) {
 	}
 }
 
-func TestDeliveryAboutUnrelatedCaseIsError(t *testing.T) {
+func TestParentOrChildNotificationFromUnrelatedCaseReturnsError(t *testing.T) {
 	w := opened(t, "floors=3")
 	for _, cmd := range []*Command{
 		{Event: journal.EventChildEnded, End: &ChildEnd{Case: "x"}}, {Event: journal.EventChildEnded},

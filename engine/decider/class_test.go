@@ -50,7 +50,7 @@ func (w *world) doWithClasses(t *testing.T, when, line string, classes ...string
 	}
 }
 
-func TestNewCaseRecordsDistrictCategoriesOfItsPlaceOrElseOfOwnDistrict(t *testing.T) {
+func TestNewCaseCopiesDistrictCategoriesFromPlaceFieldOrElseFromOwnDistrict(t *testing.T) {
 	remote := []string{"remote"}
 	for name, test := range map[string]struct {
 		own, ofPlace []string

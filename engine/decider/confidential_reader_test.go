@@ -162,7 +162,7 @@ func TestUnitsOfficersGainAccessToConfidentialCaseOnlyWhenItArrives(t *testing.T
 	w.readersAre(t, "2026-03-02 13:06", "dao duc ly ma")
 }
 
-func TestAuditorAdmitsReaderOnlyIfNoReaderIsLeft(t *testing.T) {
+func TestAuditorCanGrantConfidentialCaseAccessOnlyIfNoOfficerCanStillReadIt(t *testing.T) {
 	w := newComplaint(t)
 	admit := func(by, officer string) string {
 		return by + " " + journal.EventAdmit + " officer=" + officer + " reason=so"

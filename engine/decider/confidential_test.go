@@ -10,7 +10,7 @@ import (
 
 // The engine already hides such a case from other officers. The decider must refuse them too, because an audit relies
 // on its rules.
-func TestAConfidentialCaseRefusesThoseWhoDoNotWorkOnIt(t *testing.T) {
+func TestConfidentialCaseRefusesCommandsFromOfficersWhoDoNotWorkOnIt(t *testing.T) {
 	w := newWorld(t, `
 language: 1
 procedure: denunciation

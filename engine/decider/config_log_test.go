@@ -151,7 +151,7 @@ func (j *caseJournal) send(w *town, m *procedure.Machine, cmd *decider.Command, 
 // People come and go, units merge, split and are renamed, and offices close, in any order while a case is open. The
 // case is always assigned to an existing unit, and an officer who claimed it still has the role. Its journal is the
 // same with or without a sweep after every change.
-func TestConfigChangesGiveSameJournalWithOrWithoutSweeps(t *testing.T) {
+func TestCaseJournalIsSameWhetherOrNotTimerSweepFollowsEachConfigChange(t *testing.T) {
 	m, _, fieldErrs := source.Procedure("dossier.yaml", []byte(dossierProcedure), nil)
 	if m == nil {
 		t.Fatalf("Procedure gave no machine: %v", fieldErrs)

@@ -101,7 +101,7 @@ func skipsAStep(t *testing.T, edition int, seed uint64) (story string, results i
 	return "", results
 }
 
-func TestCorrectedCaseGetsNoResultWithoutStepsOfCorrectBranch(t *testing.T) {
+func TestFieldCorrectionNeverLetsCaseIssueResultWithoutStepsNewValueRequires(t *testing.T) {
 	var total int
 	var failsUnderEdition4 bool
 	for seed := range uint64(40) {
@@ -119,7 +119,7 @@ func TestCorrectedCaseGetsNoResultWithoutStepsOfCorrectBranch(t *testing.T) {
 	}
 }
 
-func TestCorrectionRechecksBranchWithCountsAtTimeOfTransition(t *testing.T) {
+func TestFieldCorrectionReevaluatesPastBranchConditionWithEventCountsOfThatTime(t *testing.T) {
 	o := newDesk(t, "Submit, to: approve}",
 		`Submit, choose: [{when: "has(data.large) && count.submit == 0", to: lapsed}, {to: approve}]}`)
 	o.play("02 09:00", "open", "accept", "submit")
@@ -129,7 +129,7 @@ func TestCorrectionRechecksBranchWithCountsAtTimeOfTransition(t *testing.T) {
 	o.play("02 11:00", "sign", journal.EventCorrect+" reason=x large=true")
 }
 
-func TestAFoundlingIsNotRegisteredWithoutItsPosting(t *testing.T) {
+func TestCorrectingBirthCaseToFoundlingIsRefusedOncePublicNoticeStepWasSkipped(t *testing.T) {
 	read := func(name string) ([]byte, error) { return os.ReadFile("../../procedures/catalogue/" + name + ".yaml") }
 	text, err := read("birth-registration")
 	if err != nil {

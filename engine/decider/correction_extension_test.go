@@ -85,7 +85,7 @@ func TestCorrectedExtensionMovesDueDateOnlyAfterManagerConfirms(t *testing.T) {
 	w.refused(t, "2026-03-13 09:00", "duc correction.replace reason=x add.legal=10_working_days", casefile.CodeTimer)
 }
 
-func TestRemovingExtensionMakesItsTransitionAvailableAgain(t *testing.T) {
+func TestRemovingTimeLimitExtensionRestoresDueDateAndAllowsExtendingAgain(t *testing.T) {
 	w := extended(t, surveyed)
 	w.replaceExtension(t, "2026-03-03 09:00", Amount{Timer: "legal"})
 	w.due(t, "legal", "2026-03-06 17:00")
@@ -102,7 +102,7 @@ func TestRemovingExtensionMakesItsTransitionAvailableAgain(t *testing.T) {
 	}
 }
 
-func TestOnlyTheLatestExtensionIsCorrected(t *testing.T) {
+func TestOnlyMostRecentTimeLimitExtensionCanBeCorrected(t *testing.T) {
 	w := extended(t, surveyed)
 	w.do(t, "2026-03-03 09:00", "duc correction.replace reason=x add.legal=1_working_day")
 	w.do(t, "2026-03-03 10:00", "duc again")

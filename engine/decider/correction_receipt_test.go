@@ -38,7 +38,7 @@ func TestCorrectingTimeOfReceiptToLaterClearsLatenessAtAnyStage(t *testing.T) {
 	}
 }
 
-func TestCorrectingTimeOfSupplementMovesDueDateEarlierOrLater(t *testing.T) {
+func TestCorrectingWhenApplicantSuppliedDocumentsOrPaidRecomputesDueDate(t *testing.T) {
 	for _, test := range []struct{ ask, supply, lateDue, earlyDue string }{
 		{"ask reason=x lacks=plan", "supplied", "19 17:00", "11 17:00"}, // the timer restarts on the next day
 		{"bill", "paid", "18 17:00", "10 17:00"},                        // it resumes, and counts that day
@@ -71,7 +71,7 @@ func TestTimeOfReceiptCorrectionConfirmedAfterCaseEndsSurvivesReopening(t *testi
 	}
 }
 
-func TestCorrectingTimeOfReceiptMovesDueDateOfStepThatGetsRemainingTime(t *testing.T) {
+func TestCorrectingTimeOfReceiptMovesDueDateOfStepLimitedToRestOfCaseTimeLimit(t *testing.T) {
 	o := newDesk(t, "within: 3 working days", "within: rest of the total")
 	o.play("11 09:00", "open", "accept")
 

@@ -50,7 +50,7 @@ func mistake(t *testing.T) *world {
 	return w
 }
 
-func TestTransitionTakenBackLeavesNoTrace(t *testing.T) {
+func TestUndoingTransitionRestoresCaseStateFromBeforeTransition(t *testing.T) {
 	w := mistake(t)
 	if err := leavesNoTrace(w.journal, casefile.Apply); err != nil {
 		t.Error(err)
@@ -71,7 +71,7 @@ func TestTransitionTakenBackLeavesNoTrace(t *testing.T) {
 	}
 }
 
-func TestTakeBackIsRefusedWhenLateOrByAnotherOfficer(t *testing.T) {
+func TestUndoOfTransitionIsRefusedAfterTenMinutesOrByAnotherOfficer(t *testing.T) {
 	type put struct{ at, line string }
 	pass, back := "dao pass unit=north", "dao take_back"
 	for name, x := range map[string]struct {

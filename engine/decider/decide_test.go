@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-func TestACaseRunsFromOpeningToEnd(t *testing.T) {
+func TestPermitCaseEndsAsDoneAfterCheckSigningAndDeliveryAndRefusesLaterNote(t *testing.T) {
 	w := newWorld(t, "permit")
 	e := w.do(t, "2026-03-02 09:00", "applicant open application owner_name=An floors=3 unit=north")
 	if e.Kind != journal.Opened || w.c.State != "check" || w.c.Assignee.Unit != "north" || w.c.Assignee.Division != "works" || e.ConfigLog != 7 {

@@ -14,7 +14,7 @@ func factsWorld(tb testing.TB, more string) *world {
 	return w
 }
 
-func TestGuardsReadRecordedFacts(t *testing.T) {
+func TestTransitionGuardsAllowOrRefuseByFieldValuesCountsAndChildCaseOutcomes(t *testing.T) {
 	w := factsWorld(t, "secret=x")
 	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-20T09:00:00+07:00")
 	child := w.child(t, "opinion")
@@ -79,7 +79,7 @@ func TestSuspensionUntilDateResumesOnThatDate(t *testing.T) {
 }
 
 // A new date changes the due date, but does not retract an earlier expiry. Nor does a later correction of the calendar.
-func TestCorrectionDoesNotUndoLatenessForPassedDate(t *testing.T) {
+func TestPostponingDateFieldThatAlreadyPassedMovesDueDateButKeepsTimerExpiry(t *testing.T) {
 	w := factsWorld(t, "")
 	w.do(t, "2026-03-02 10:00", "dao come meets_at=2026-03-03T09:30:00+07:00")
 	w.do(t, "2026-03-03 11:00", "dao promise reason=x meets_at=2026-03-20T09:30:00+07:00")

@@ -38,9 +38,9 @@ func (w *world) forms(tb testing.TB, cmd *Command, now time.Time) []Option {
 	return list
 }
 
-// TestCompletedFormIsNeverRefusedForItsFields fills in forms at random, knowing nothing but
+// TestRandomlyCompletedFormIsAcceptedExactlyWhenFormSaysEventIsAllowed fills in forms at random, knowing nothing but
 // what the forms say: a complete one is accepted exactly if its option is possible.
-func TestCompletedFormIsNeverRefusedForItsFields(t *testing.T) {
+func TestRandomlyCompletedFormIsAcceptedExactlyWhenFormSaysEventIsAllowed(t *testing.T) {
 	onTheCatalogue(t, func(r *rapid.T, h *history) {
 		now := at("2026-03-02 09:00")
 		for n := rapid.IntRange(1, 12).Draw(r, "steps"); n > 0; n-- {
@@ -60,7 +60,7 @@ func TestCompletedFormIsNeverRefusedForItsFields(t *testing.T) {
 	})
 }
 
-func TestEventThatIsNotOfferedIsRefused(t *testing.T) {
+func TestFormForUnavailableEventCarriesRefusalCodeSayingWhy(t *testing.T) {
 	w := newWorld(t, "permit")
 	refused := func(when string, code casefile.Code, events ...string) {
 		t.Helper()
@@ -276,7 +276,7 @@ func drawText(r *rapid.T, f *Field, now time.Time) string {
 	return strings.Repeat("ă", rapid.IntRange(least, most).Draw(r, f.Name))
 }
 
-func TestApologyFormSetsNoMinimumOnPersonalDateField(t *testing.T) {
+func TestApologyFormRequiresPromisedDateFromTodayButSetsNoMinimumOnBirthDate(t *testing.T) {
 	const file = `language: 1
 procedure: visit
 version: 1

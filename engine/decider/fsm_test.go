@@ -10,7 +10,7 @@ import (
 
 // The branches of a machine are altered after it was compiled, so that they and its FSM
 // disagree. The case must follow the FSM.
-func TestCompiledFSMDeterminesNextState(t *testing.T) {
+func TestNextStateComesFromCompiledFSMEvenIfProcedureBranchesAreAlteredLater(t *testing.T) {
 	text := strings.Replace(lean, "      end:", `      lapse: {title: Hết hạn | Lapse, after: expiry, to: done}
       end:`, 1)
 	text = strings.Replace(text, "to: check}", `to: check, when: visits.check == 1}

@@ -39,7 +39,7 @@ states:
 
 const filingTime = "2026-03-02 09:00"
 
-func TestLimitsAndOwnersOfFieldsAreEnforced(t *testing.T) {
+func TestOpeningRefusesInvalidFieldValuesAndOfficeOnlyFieldsSentByApplicant(t *testing.T) {
 	for line, refused := range map[string]string{
 		"applicant open seats=2 sign=ABCD":                          "",
 		"applicant open seats=9 story=" + strings.Repeat("ệ", 4000): "",
@@ -64,7 +64,7 @@ func TestLimitsAndOwnersOfFieldsAreEnforced(t *testing.T) {
 	}
 }
 
-func TestCorrectionMustRespectFieldLimits(t *testing.T) {
+func TestCorrectingFieldToValueAboveItsMaximumIsRefused(t *testing.T) {
 	w := newWorld(t, limitedKiosk)
 	w.do(t, filingTime, "dao open seats=2 online=false")
 	w.refused(t, filingTime, "dao correction.replace seats=10 reason=typo", casefile.CodeNeeds)
@@ -72,7 +72,7 @@ func TestCorrectionMustRespectFieldLimits(t *testing.T) {
 }
 
 // An audit decides an entry again from the command that CommandOf rebuilds, and compares the two.
-func TestReplayDetectsInputThatApplicantMayNotGive(t *testing.T) {
+func TestReplayDetectsForgedFieldValuesInApplicantsOpeningEntry(t *testing.T) {
 	w := newWorld(t, limitedKiosk)
 	honest := *w.do(t, filingTime, "applicant open seats=2 story=private")
 	yes := procedure.Value{Type: procedure.Boolean, Int: 1}

@@ -167,7 +167,7 @@ func TestApplyRejectsEntryThatDoesNotFollowPrevious(t *testing.T) {
 	}
 }
 
-func TestLimitsAreEncodedInProcedureSyntax(t *testing.T) {
+func TestLimitTextFormatsTimeLimitsAsWrittenInProcedureFiles(t *testing.T) {
 	for want, l := range map[string]sla.Limit{
 		"":                          {},
 		"until due":                 {Until: "due"},

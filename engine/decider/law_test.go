@@ -172,7 +172,7 @@ func (h *history) checkLaws(r *rapid.T, tb testing.TB) {
 	}
 }
 
-func TestInvariantsHoldOnRandomHistories(t *testing.T) {
+func TestCaseAndJournalInvariantsHoldAfterRandomCommandSequences(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) { walk(r, t).checkLaws(r, t) })
 }
 
@@ -195,7 +195,7 @@ func fixedHistory(t *testing.T) *history {
 	return h
 }
 
-func TestInvariantChecksFindPlantedBugs(t *testing.T) {
+func TestCaseAndJournalInvariantChecksDetectDeliberatelyInjectedBugs(t *testing.T) {
 	h := fixedHistory(t)
 	if h.c.State != "collect" {
 		t.Fatalf("the fixed history ends in %s after %q; want collect", h.c.State, h.kinds(len(h.journal)))

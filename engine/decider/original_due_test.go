@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-func TestEntrySentWithReceiptCodeIsAttestedByOfficeNotApplicant(t *testing.T) {
+func TestDueDateLedgerTreatsApplicantEntrySentWithReceiptCodeAsAttestedByOffice(t *testing.T) {
 	for channel, want := range map[journal.Channel]journal.Attester{journal.ChannelService: journal.AttestedByApplicant, journal.ChannelReceipt: journal.AttestedByOffice} {
 		var ledger casefile.OriginalDueLedger
 		sent := journal.Entry{Kind: journal.Stayed, Actor: journal.Applicant, Channel: channel, At: at("2026-03-02 10:00")}

@@ -22,7 +22,7 @@ func following(t *testing.T, w *world, procedure string) *world {
 	return next
 }
 
-func TestAResubmittedCaseKeepsItsAge(t *testing.T) {
+func TestResubmittedCaseKeepsTimeOfReceiptOfFirstApplication(t *testing.T) {
 	const open = "applicant open application owner_name=An floors=3 unit=north"
 	first := newWorld(t, "permit")
 	first.do(t, "2026-03-02 09:00", open)

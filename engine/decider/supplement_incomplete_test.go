@@ -82,7 +82,7 @@ func listBadInputs(refusal *casefile.Refusal) string {
 	return strings.Join(all, " ")
 }
 
-func TestOneRefusalListsEveryBadInput(t *testing.T) {
+func TestRefusedCommandListsAllMissingInvalidAndUnexpectedInputsTogether(t *testing.T) {
 	w := newWorld(t, kiosk)
 	w.badInputs(t, "dao open form draft area=many colour=red", casefile.CodeNeeds,
 		"area:invalid colour:not_accepted draft:not_accepted lease:missing plan:missing unit:missing")
@@ -106,7 +106,7 @@ func TestOneRefusalListsEveryBadInput(t *testing.T) {
 	w.badInputs(t, "dao correction.replace area=many draft", casefile.CodeNeeds, "area:invalid draft:not_accepted reason:missing")
 }
 
-func TestCallersFieldErrorsAreListedWithOthers(t *testing.T) {
+func TestRefusalMergesCallerSuppliedFieldErrorsWithThoseDeciderFinds(t *testing.T) {
 	w := newWorld(t, kiosk)
 	cmd := w.cmd("dao open form area=4 unit=north")
 	expired := i18n.Verbatim("expired")
@@ -121,7 +121,7 @@ func TestCallersFieldErrorsAreListedWithOthers(t *testing.T) {
 	}
 }
 
-func TestApplicantsSupplementMustBeComplete(t *testing.T) {
+func TestApplicantsReplyToDocumentRequestIsRefusedUnlessItHasEveryDocument(t *testing.T) {
 	w := newWorld(t, kiosk)
 	w.do(t, kioskMorning, kioskOpening)
 	w.do(t, kioskMorning, "han ask reason=x lacks=plan,lease")
@@ -149,7 +149,7 @@ func TestApplicantsSupplementMustBeComplete(t *testing.T) {
 	w.expectSameAgain(t)
 }
 
-func TestAnIncompleteApplicationCannotGoOnWithoutItsDocuments(t *testing.T) {
+func TestCaseOpenedWithMissingDocumentsCannotAdvanceUntilTheyAreSupplied(t *testing.T) {
 	w := newWorld(t, kiosk)
 	const opening = " open form area=4 unit=north "
 	w.badInputs(t, "dao"+opening+"lacks=plan", casefile.CodeNeeds, "lease:missing reason:missing")

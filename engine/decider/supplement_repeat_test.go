@@ -48,7 +48,7 @@ func codeOfRefusal(t *testing.T, err error) casefile.Code {
 	return ""
 }
 
-func TestRequestCanBeRepeatedOnceForUploadedDocuments(t *testing.T) {
+func TestDocumentRequestCanBeRepeatedOnceAndOnlyForDocumentsApplicantUploaded(t *testing.T) {
 	const (
 		uploadsBoth = "applicant supplied plan photo"
 		askForPlan  = "han ask reason=x lacks=plan"
@@ -86,14 +86,14 @@ func TestRequestCanBeRepeatedOnceForUploadedDocuments(t *testing.T) {
 	}
 }
 
-func TestRequestCanBeRepeatedAfterAutomaticTransitionEndsWait(t *testing.T) {
+func TestDocumentRequestCanBeRepeatedAfterUploadAutomaticallyEndsWaitForApplicant(t *testing.T) {
 	automatic := strings.Replace(kioskAskingOnce,
 		`by: [applicant, desk], needs: ["form?", "plan?", "photo?"], to: check`, "after: supplied, to: check", 1)
 	w := kioskAfter(t, automatic, "han ask reason=x lacks=plan", "applicant bring plan")
 	w.do(t, kioskMorning, "han ask reason=x lacks=plan")
 }
 
-func TestRequestCannotBeRepeatedAfterTheOfficeMovedOn(t *testing.T) {
+func TestDocumentRequestCannotBeRepeatedAfterCaseAdvancedAndWasSentBack(t *testing.T) {
 	withReturn := strings.Replace(kioskAskingOnce,
 		"      sign: {", "      back: {title: Back, sends_back: true, to: check}\n      sign: {", 1)
 	w := kioskAfter(t, withReturn, askForPlanAndPhoto, "applicant supplied plan photo", "han pass area=4", "le back")
@@ -169,7 +169,7 @@ func TestRulesEdition6RefusesRepeatOrUndoOfDocumentRequestButAllowsClaims(t *tes
 	}
 }
 
-func TestDocumentsUploadedBeforeTheUpgradeCanBeRequestedAgain(t *testing.T) {
+func TestDocumentsUploadedUnderRulesEdition6CanBeRequestedAgainUnderCurrentRules(t *testing.T) {
 	w := newWorld(t, kioskAskingOnce)
 	for _, command := range []string{kioskOpening, askForPlanAndPhoto, "applicant supplied plan photo"} {
 		w.sendUnderEdition6(t, command)

@@ -50,7 +50,7 @@ func openEnquiry(t *testing.T, rules string) *world {
 	return w
 }
 
-func TestDueAtAndRollForwardOptionsDetermineTimersDueTime(t *testing.T) {
+func TestDueAtOptionMovesDueTimeToMidnightAndRollForwardMovesItPastWeekend(t *testing.T) {
 	for rules, want := range map[string]string{
 		"within: 2 working days":                                  "2026-03-06 17:00",
 		"within: 2 working days, due_at: midnight":                "2026-03-07 00:00",
@@ -87,7 +87,7 @@ func TestTimerDueAtMidnightTreatsEveningAsPartOfWorkingDay(t *testing.T) {
 	}
 }
 
-func TestInternalTransitionStartsTimer(t *testing.T) {
+func TestTransitionThatStaysInSameStateStartsTimerOnceWithoutRestartingIt(t *testing.T) {
 	const rules = "within: 2 weeks, starts: [complain, hold], paused_in: [fee]"
 
 	t.Run("once", func(t *testing.T) {

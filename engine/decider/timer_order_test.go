@@ -18,10 +18,10 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// TestEnteringFactsLateGivesSameDueDatesAsEnteringThemPromptly enters random histories of each shipped procedure twice. The first time, every fact
+// TestEnteringReceiptDocumentsAndOfficeClosuresLateGivesSameDueDatesAsPromptEntry enters random histories of each shipped procedure twice. The first time, every fact
 // is typed when it happens. The second time, the receipt, the applicant's documents and the closures are typed late, and the
 // case is voided and replaced. Every timer must end with the same due date and the same lateness.
-func TestEnteringFactsLateGivesSameDueDatesAsEnteringThemPromptly(t *testing.T) {
+func TestEnteringReceiptDocumentsAndOfficeClosuresLateGivesSameDueDatesAsPromptEntry(t *testing.T) {
 	histories := 1000
 	if !testenv.Full {
 		histories = 6

@@ -33,7 +33,7 @@ states:
   dropped: {title: Dropped, outcome: refused}
 `
 
-func TestPeriodTimerExpiryDoesNotMakeCaseLate(t *testing.T) {
+func TestExpiryOfPublicCommentPeriodDoesNotMakeCaseLate(t *testing.T) {
 	w := newWorld(t, noticeProcedure)
 	w.do(t, "2026-03-02 09:00", "dao open")
 	end := w.c.DeclaredTimer("comment").Due

@@ -62,7 +62,7 @@ func (w *world) hasPromiseEntries(t *testing.T, want ...string) {
 	}
 }
 
-func TestPromisedDateIsMonitoredForExpiry(t *testing.T) {
+func TestDatePromisedInApologyExpiresUnlessCaseIsFinishedOrExtendedFirst(t *testing.T) {
 	for name, test := range map[string]struct {
 		command string // sent on 17 March
 		want    []string
@@ -140,7 +140,7 @@ func TestAnApologyMustPromiseADateAfterTheDueDate(t *testing.T) {
 }
 
 // The ten days would end on 16 March, and the pause has taken the 3rd and the 4th so far.
-func TestAnApologyInAPauseMustPromiseADateAfterTheEarliestDueDate(t *testing.T) {
+func TestApologyWhileTimerIsPausedMustPromiseDateAfterEarliestPossibleDueDate(t *testing.T) {
 	const total = "timers: {legal: {title: Hạn, basis: [Thử], within: 10 working days, paused_in: [posting]}}\nopen:"
 	const sorry = "sorry: {title: Xin lỗi | Sorry, needs: [reason, ends_on], at_most: 1, issues: apology}"
 	w := newPosting(t, "open:", total, prolong, sorry)
@@ -149,7 +149,7 @@ func TestAnApologyInAPauseMustPromiseADateAfterTheEarliestDueDate(t *testing.T) 
 	w.do(t, "2026-03-04 18:00", "duc sorry reason=x ends_on=2026-03-19")
 }
 
-func TestEarlyPromisedDateIsAcceptedBeforeEdition6(t *testing.T) {
+func TestApologyMayPromiseDateBeforeDueDateUnderRulesEdition5(t *testing.T) {
 	w := newSurvey(t, survey)
 	cmd := w.cmd("hoa apologise reason=x promised=2026-03-10")
 	old := env{edition: 5, m: w.m, cal: w.cal, org: w.org, c: w.c, cmd: cmd}

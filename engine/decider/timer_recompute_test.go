@@ -31,7 +31,7 @@ func (w *world) correct(tb testing.TB, when string, closed ...string) {
 	w.applyEntries(tb)
 }
 
-func TestACorrectedCalendarMovesOpenDues(t *testing.T) {
+func TestAddingDayOffToCalendarPostponesDueDatesOfOpenCase(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.correct(t, "2026-03-02 12:00", "2026-03-03")
 	e := w.journal[len(w.journal)-1]
@@ -75,7 +75,7 @@ func TestCalendarCorrectionRetractsExpiryThatNoLongerHolds(t *testing.T) {
 	}
 }
 
-func TestAnExpiryThatSurvivesACorrectionIsRecordedAgain(t *testing.T) {
+func TestCalendarCorrectionRecordsTimerExpiryAgainIfNewDueDateHasAlsoPassed(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.correct(t, "2026-03-05 12:00", "2026-03-03")
 	e := w.journal[len(w.journal)-1]
@@ -95,7 +95,7 @@ func TestCalendarCorrectionToEarlierDueDateKeepsExpiry(t *testing.T) {
 	w.due(t, "visit", "2026-03-04 09:00")
 }
 
-func TestCommandWithDifferentCalendarIsRejected(t *testing.T) {
+func TestCommandIsRejectedIfCalendarVersionDiffersFromOneRecordedInCase(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.cal = weekdays(t, "2026-03-03")
 	if err := w.send(t, w.cmd("han checked"), at("2026-03-02 10:00")); !errors.Is(err, errCalendar) {

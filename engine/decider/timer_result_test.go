@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-func TestResultTimerSelectsTimerForApplicantsDueDate(t *testing.T) {
+func TestResultTimerPicksCaseTimerDueLastAmongThoseRunningSinceReceipt(t *testing.T) {
 	march := func(day int) time.Time { return time.Date(2026, 3, day, 10, 0, 0, 0, time.UTC) }
 	running := func(name string, started, due int) sla.Timer {
 		return sla.Timer{Name: name, Active: true, FirstStarted: march(started), Due: march(due)}

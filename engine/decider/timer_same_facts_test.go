@@ -147,7 +147,7 @@ func TestBackdatedTimeOfReceiptMakesCaseLateEvenAfterTimerRestarted(t *testing.T
 	}
 }
 
-func TestStatedPaymentResumesTimerAndChargesAssignee(t *testing.T) {
+func TestBackdatedPaymentResumesTimerAtPaymentTimeAndChargesEntryDelayToAssignee(t *testing.T) {
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept")
 	o.play("04 09:00", "bill") // 3 March has counted
@@ -201,7 +201,7 @@ func TestExtendingCaseTimeLimitAlsoExtendsCurrentStep(t *testing.T) {
 	}
 }
 
-func TestStepAllowedWholeTimeLimitIsDueWithExtendedCaseTimer(t *testing.T) {
+func TestStepLimitedToCaseTimeLimitGetsExtendedDueDateOfCase(t *testing.T) {
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept", "verify")
 	o.play("05 09:00", "submit")
@@ -277,7 +277,7 @@ func TestOfficeClosureEnteredAfterCaseEndsRecomputesDueDateAndLateness(t *testin
 	}
 }
 
-func TestAWithdrawnClosureNeverMakesFinishedWorkLate(t *testing.T) {
+func TestCancellingOfficeClosureDoesNotMakeAlreadySignedCaseOverdue(t *testing.T) {
 	o := newOffice(t, machine(t, accepted), []string{"2026-03-09", "2026-03-10"})
 	o.play("02 09:00", "open", "accept")
 	o.play("11 09:00", "submit", "sign")
@@ -289,7 +289,7 @@ func TestAWithdrawnClosureNeverMakesFinishedWorkLate(t *testing.T) {
 	}
 }
 
-func TestClosureDoesNotRetractExpiryThatPrecededExtension(t *testing.T) {
+func TestCaseExtendedAfterExpiryStaysOverdueIfOfficeClosureDoesNotCoverDelay(t *testing.T) {
 	o := newDesk(t)
 	o.play("02 09:00", "open", "accept")
 	o.play("12 09:00", "verify")
@@ -302,7 +302,7 @@ func TestClosureDoesNotRetractExpiryThatPrecededExtension(t *testing.T) {
 }
 
 // The audit asks what would have been late without a closure. It must see inherited timers and extended steps.
-func TestLatenessSimulationIncludesInheritedTimersAndExtendedSteps(t *testing.T) {
+func TestLatenessComputedWithoutOfficeClosuresCountsInheritedTimersAndExtensions(t *testing.T) {
 	for signed, want := range map[string]bool{"23 09:00": false, "24 09:00": true} {
 		o := newOffice(t, machine(t, accepted), []string{"2026-03-12"})
 		o.play("02 09:00", "open", "accept", "verify")
@@ -321,7 +321,7 @@ func TestLatenessSimulationIncludesInheritedTimersAndExtendedSteps(t *testing.T)
 	}
 }
 
-func TestLatenessSimulationDropsExtensionOnlyIfItWouldHaveComeTooLate(t *testing.T) {
+func TestLatenessComputedWithoutOfficeClosuresIgnoresExtensionThatWouldBeTooLate(t *testing.T) {
 	// The closure moves the due date from the 9th to the 10th, on which the extension comes.
 	o := newOffice(t, machine(t, accepted), []string{"2026-03-05"})
 	o.play("02 09:00", "open", "accept")

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-func TestASuspendedCaseResumesWithItsNewOfficer(t *testing.T) {
+func TestCaseReassignedWhileSuspendedKeepsNewAssigneeAfterResuming(t *testing.T) {
 	w := newSurvey(t, survey)
 	w.do(t, "2026-03-03 08:00", "hoa hold")
 	w.do(t, "2026-03-04 09:00", "head assign officer=han")
@@ -62,7 +62,7 @@ func TestSuspendedCaseIsResumedBySuspendersManagerNotAssigneesManager(t *testing
 	w.do(t, "2026-03-04 09:00", "head resume")
 }
 
-func TestReopeningAWithdrawalRestoresTheSuspension(t *testing.T) {
+func TestCaseWithdrawnWhileSuspendedIsSuspendedAgainWhenReopened(t *testing.T) {
 	w := newSurvey(t, survey)
 	w.do(t, "2026-03-03 08:00", "hoa hold")
 	w.do(t, "2026-03-04 09:00", "duc withdraw")

@@ -51,7 +51,7 @@ func TestInternalTargetIsShownAsDueDateAndMissedSeparatelyFromTimeLimit(t *testi
 	}
 }
 
-func TestATargetPausesWithItsTimer(t *testing.T) {
+func TestInternalTargetDateIsClearedWhileTimerIsPausedAndRecomputedOnResume(t *testing.T) {
 	w := tightWorld(t)
 	w.do(t, "2026-03-03 10:00", "han request reason=x lacks=drawings")
 	if legal := w.c.DeclaredTimer("legal"); !legal.Target.IsZero() || !legal.Due.IsZero() {

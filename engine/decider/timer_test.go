@@ -17,7 +17,7 @@ func opened(tb testing.TB, more string) *world {
 	return w
 }
 
-func TestASupplementPausesTheTimer(t *testing.T) {
+func TestDocumentRequestPausesCaseTimerUntilApplicantSuppliesDocuments(t *testing.T) {
 	w := opened(t, "floors=3")
 	e := w.do(t, "2026-03-04 16:00", "han request reason=x lacks=drawings")
 	w.due(t, "legal", "")
@@ -38,7 +38,7 @@ func TestASupplementPausesTheTimer(t *testing.T) {
 	w.refused(t, "2026-03-10 09:00", "han request reason=x lacks=application", casefile.CodeAtMost)
 }
 
-func TestANeverAnsweredSupplementLapses(t *testing.T) {
+func TestCaseEndsAsLapsedWhenApplicantNeverAnswersDocumentRequest(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-04 10:00", "han request reason=x lacks=drawings")
 	w.sweep(t, "2026-04-08 10:00")
@@ -53,7 +53,7 @@ func TestANeverAnsweredSupplementLapses(t *testing.T) {
 	}
 }
 
-func TestAnAnswerAtTheDueInstantIsInTime(t *testing.T) {
+func TestDocumentsSuppliedExactlyAtApplicantsDeadlineAreAcceptedAsOnTime(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-04 10:00", "han request reason=x lacks=drawings")
 	w.do(t, "2026-04-04 00:00", "applicant supplied drawings")
@@ -62,7 +62,7 @@ func TestAnAnswerAtTheDueInstantIsInTime(t *testing.T) {
 	}
 }
 
-func TestWarningsComeBeforeDueAndRemindersWhileLate(t *testing.T) {
+func TestTimerJournalsWarningsBeforeDueDateAndRemindersAfterExpiry(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.sweep(t, "2026-03-31 08:00")
 	var got []string
@@ -109,7 +109,7 @@ func TestExtensionLengthensTimeLimitWithoutRestartingTimer(t *testing.T) {
 	}
 }
 
-func TestAnExtensionAfterExpiryCanExpireAgain(t *testing.T) {
+func TestTimerExtendedAfterExpiryExpiresAgainAtNewDueDate(t *testing.T) {
 	w := newWorld(t, lateExtension)
 	w.do(t, "2026-03-02 09:00", "dao open")
 	w.do(t, "2026-03-06 09:00", "dao more")
@@ -158,7 +158,7 @@ states:
   done: {title: Xong | Done, outcome: done}
 `
 
-func TestASameDayLimitIsExtendedByOpenDays(t *testing.T) {
+func TestExtendingSameDayTimeLimitAddsWorkingDaysToDueDate(t *testing.T) {
 	w := newWorld(t, sameDay)
 	w.do(t, "2026-03-02 14:59", "dao open")
 	w.due(t, "legal", "2026-03-02 17:00")
@@ -293,7 +293,7 @@ func TestApologyPromisesDateWithoutMovingDueDate(t *testing.T) {
 	}
 }
 
-func TestACorrectedApologyPromisesTheNewDateOrIsRefused(t *testing.T) {
+func TestCorrectionOfDatePromisedInApologyIsAppliedUnlessDateIsTooEarlyOrTooFar(t *testing.T) {
 	const correct = "dao correction.replace reason=slip promised="
 	w := opened(t, "floors=3") // its timers are due on 16 March and in mid-April
 	w.refused(t, "2026-03-13 10:00", "dao apologise reason=x promised=2062-03-20", casefile.CodeNeeds)

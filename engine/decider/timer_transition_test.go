@@ -44,7 +44,7 @@ func TestConditionalTimeLimitIsChosenFromFieldValuesAtTimerStart(t *testing.T) {
 	}
 }
 
-func TestASupplementRestartsTheTimer(t *testing.T) {
+func TestTimerStoppedByDocumentRequestRestartsWhenDocumentsAreSupplied(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.due(t, "reply", "2026-03-06 17:00")
@@ -112,7 +112,7 @@ func TestTimedTransitionIsSkippedWhenGuardFailsOrIsFalse(t *testing.T) {
 	}
 }
 
-func TestTimedTransitionToUnboundRoleIsSkipped(t *testing.T) {
+func TestTimedTransitionIsSkippedIfNoUnitHasRoleOfTargetState(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	w.org = timeline(t, district) // no unit for boss
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
@@ -123,7 +123,7 @@ func TestTimedTransitionToUnboundRoleIsSkipped(t *testing.T) {
 	}
 }
 
-func TestTimedTransitionUsesOrganisationInForceAtItsOwnInstant(t *testing.T) {
+func TestTimedTransitionPicksAssigneeFromOrganisationAsOfFiringTimeNotSweepTime(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	f := district
 	f.Roles = append(slices.Clone(f.Roles), organisation.Binding{Role: "boss", Units: []string{"board"}})
@@ -144,7 +144,7 @@ func TestTimedTransitionUsesOrganisationInForceAtItsOwnInstant(t *testing.T) {
 	}
 }
 
-func TestChildMayOpenInAnotherDistrict(t *testing.T) {
+func TestChildCaseCanBeRequestedFromUnitInAnotherDistrict(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=101", "leaders", "d2:works")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.refused(t, "2026-03-02 11:00", "han consult", casefile.CodeNameTheUnit)

@@ -36,7 +36,7 @@ func TestCommandFieldsAndDocumentsAreValidatedAndRecorded(t *testing.T) {
 	w.refused(t, "2026-03-02 09:10", "han plan inspect_on=2026-02-30", casefile.CodeNeeds)
 }
 
-func TestBranchCanRequireItsOwnInputs(t *testing.T) {
+func TestTransitionRequiresReasonOnlyOnBranchThatDeclaresItAsInput(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "han checked")
 	w.refused(t, "2026-03-02 11:00", "lam sign proposal=maybe", casefile.CodeNeeds)
@@ -48,7 +48,7 @@ func TestBranchCanRequireItsOwnInputs(t *testing.T) {
 	}
 }
 
-func TestRefusalsNameTheirReason(t *testing.T) {
+func TestUnknownGuardedAndAutomaticEventsAreRefusedWithDistinctCodes(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.refused(t, "2026-03-02 10:00", "han give", casefile.CodeNoSuchTransition)
 	r := w.refused(t, "2026-03-02 10:00", "han sing", casefile.CodeNoSuchTransition)
@@ -92,7 +92,7 @@ func TestTimedTransitionsFireOncePerStateVisit(t *testing.T) {
 	}
 }
 
-func TestThirdReturnIsRefusedWithEvidence(t *testing.T) {
+func TestThirdSendBackBetweenSameUnitsIsRefusedAndJournalCitesEarlierTwo(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "han checked")
 	for i, hour := range []string{"11", "13"} {

@@ -91,7 +91,7 @@ func (w *world) tooEarly(t *testing.T, when, line, until string) *casefile.Refus
 	return r
 }
 
-func TestWaitForDateCannotEndEarly(t *testing.T) {
+func TestTransitionsThatAdvanceCaseAreRefusedUntilWaitingPeriodEnds(t *testing.T) {
 	w := newPosting(t)
 	r := w.tooEarly(t, "2026-03-02 10:01", "duc posted", "2026-03-18 00:00")
 	if slices.Contains(r.Allowed, "posted") || slices.Contains(r.Allowed, "grant") || !slices.Contains(r.Allowed, "conclude") {
@@ -142,7 +142,7 @@ func TestEndOfWaitingPeriodMovesWithExtensionSuspensionAndReentry(t *testing.T) 
 	})
 }
 
-func TestTransitionCannotBringDateOfWaitForward(t *testing.T) {
+func TestTransitionMayPostponeEndDateOfWaitingPeriodButNotMakeItEarlier(t *testing.T) {
 	w := newPosting(t, untilDate...)
 	w.tooEarly(t, "2026-03-03 09:00", "duc posted", "2026-03-20 17:00")
 	for _, date := range []string{"2026-03-19", "2026-03-02", "2006-03-20"} {
@@ -154,7 +154,7 @@ func TestTransitionCannotBringDateOfWaitForward(t *testing.T) {
 	w.tooEarly(t, "2026-03-23 09:00", "duc posted", "2026-03-24 17:00")
 }
 
-func TestCorrectingDateOfWaitNeedsHeadsConfirmation(t *testing.T) {
+func TestCorrectedEndDateOfWaitingPeriodAppliesOnlyAfterUnitHeadConfirms(t *testing.T) {
 	w := newPosting(t, untilDate...)
 	w.do(t, "2026-03-11 09:00", "duc "+journal.EventCorrect+" reason=slip ends_on=2026-03-10")
 	w.tooEarly(t, "2026-03-11 09:01", "duc posted", "2026-03-20 17:00")
@@ -184,7 +184,7 @@ func TestWaitingStateWithoutEnforceablePeriodCanBeLeftImmediately(t *testing.T) 
 	}
 }
 
-func TestFormSaysThatTransitionMustWait(t *testing.T) {
+func TestFormShowsTransitionAsRefusedUntilEndOfWaitingPeriod(t *testing.T) {
 	w := newPosting(t)
 	for line, mustWait := range map[string]bool{
 		"posted": true, "grant": true, "conclude is_clear=true": true,
@@ -212,7 +212,7 @@ func TestDecideWaivingAllowsTransitionBeforeWaitingPeriodEnds(t *testing.T) {
 	}
 }
 
-func TestApologyDoesNotFireExpiryTransitionAgain(t *testing.T) {
+func TestApologyThatExtendsExpiredTimerDoesNotRefireOnExpiryTransition(t *testing.T) {
 	const total = "timers: {legal: {title: Hạn | Limit, basis: [Thử | Test], within: 1 working day}}\nopen:"
 	const transitions = `      flag: {title: Báo | Flag, after: expiry of legal}
       sorry: {title: Xin lỗi | Sorry, needs: [reason, ends_on], at_most: 1, issues: apology, extends: {legal: 1 working day}}

@@ -76,7 +76,7 @@ func TestAnswerAttachesToFindingWithoutChangingIt(t *testing.T) {
 	}
 }
 
-func TestAnswerCountsOnlyForBuckPassingFindingThatNamesSameParty(t *testing.T) {
+func TestAnswerToBuckPassingFindingAppliesOnlyToFindingsThatNameSameOfficer(t *testing.T) {
 	an, binh := finding.Party{Unit: "land", Officer: "an"}, finding.Party{Unit: "land", Officer: "binh"}
 	given := []*journal.Entry{{Seq: 6, Questions: []journal.Question{{
 		Indicator: "passed-on", Evidence: []int64{2, 3}, Parties: []journal.Assignee{{Unit: "land", Officer: "an"}},
@@ -145,7 +145,7 @@ func TestAnswerFromRelease06AppliesToFindingOfEachOfficerItLists(t *testing.T) {
 	}
 }
 
-func TestLongRouteKeepsItsIDWhenItBecomesALoop(t *testing.T) {
+func TestLongRouteFindingIsStillFoundByItsIDAfterCaseIsForwardedInFullCircle(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
 		03/03/2026 09:00 a forward unit=b reason

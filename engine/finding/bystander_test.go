@@ -14,7 +14,7 @@ import (
 )
 
 // The applicant comes on 5 May, and the desk enters that a week later. The expert has had the case for one hour.
-func TestDelayInEnteringSuppliedDocumentsIsChargedToDesk(t *testing.T) {
+func TestDelayInRecordingSuppliedDocumentsIsChargedToFrontDesk(t *testing.T) {
 	for name, entry := range map[string]string{
 		"with the move that goes on": "supplied plan stated=05/05/2026_09:00",
 		"with a move that stays":     "bring plan stated=05/05/2026_09:00\n12/05/2026 09:00 desk supplied",
@@ -47,7 +47,7 @@ func newOpinion(t *testing.T, askers ...string) *world {
 	return w
 }
 
-func TestLateOpinionBlamesNobodyIfOnlyItsRequestersCouldGiveIt(t *testing.T) {
+func TestOverdueOpinionBlamesNobodyIfEveryEligibleOfficerIsAmongItsRequesters(t *testing.T) {
 	w := newOpinion(t, "expert", "expert2")
 	w.do("29/05/2026 09:00")
 	w.nothingBut()
@@ -59,7 +59,7 @@ func TestLateOpinionBlamesNobodyIfOnlyItsRequestersCouldGiveIt(t *testing.T) {
 	w.wantParties("overdue", "held expert/expert2")
 }
 
-func TestOverdueRequestFindingSaysIfTimeWasUsedUpBeforeItArrived(t *testing.T) {
+func TestOverdueFindingOfChildCaseSaysIfTimeLimitWasUsedUpBeforeItOpened(t *testing.T) {
 	for used, want := range map[int64]bool{420: false, 480: true, 600: true} {
 		w := newWorld(t, "papers", standard(t))
 		w.addBoard()

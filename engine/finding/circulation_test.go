@@ -81,7 +81,7 @@ const begun = `
 
 // Each scenario lists exactly the findings that it must produce. Those without any are
 // honest, or look the same in a journal. A finding without units is a loop or a long route.
-func TestLoopingScenariosProduceExactlyExpectedFindings(t *testing.T) {
+func TestRepeatedHandoversGiveBuckPassingFindingsExceptInLegitimateScenarios(t *testing.T) {
 	for name, c := range map[string]struct{ story, want string }{
 		"a slip of the hand, three times taken back": {begun + `
 			03/03/2026 08:00 a not_ours reason competent=b
@@ -280,7 +280,7 @@ func TestLoopingScenariosProduceExactlyExpectedFindings(t *testing.T) {
 
 // The officer who appraised a case may not sign it, even after a promotion. Another officer signs, and nothing is
 // found.
-func TestAppraiserCannotSignAndAnotherSignerCausesNoFinding(t *testing.T) {
+func TestDraftAuthorIsRefusedAsSignerAndSigningByUnitHeadCausesNoFinding(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
 		06/03/2026 09:00 a submit draft`)
@@ -308,7 +308,7 @@ func TestHandoverFromAbolishedUnitIsNotBuckPassing(t *testing.T) {
 	w.wantAll()
 }
 
-func TestEndlessCycleGivesOneFindingPerPasser(t *testing.T) {
+func TestRepeatedForwardingAroundFourUnitsGivesOnePingPongFindingPerUnit(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
 	w.do("02/03/2026 08:05 office place unit=a")
@@ -324,7 +324,7 @@ func TestEndlessCycleGivesOneFindingPerPasser(t *testing.T) {
 	w.wantAll("ping-pong 5: b", "ping-pong 5: c", "ping-pong 5: a", "ping-pong 5: e")
 }
 
-func TestEndlessPingPongGivesOneFindingPerPasser(t *testing.T) {
+func TestRepeatedForwardingBetweenTwoUnitsGivesOnePingPongFindingPerUnit(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
 	w.do("02/03/2026 08:05 office place unit=a")
@@ -340,7 +340,7 @@ func TestEndlessPingPongGivesOneFindingPerPasser(t *testing.T) {
 	w.wantAll("ping-pong 9: a", "ping-pong 9: b")
 }
 
-func TestThirdReturnCountsHoweverLongPathBetween(t *testing.T) {
+func TestThirdSendBackIsReportedAsPingPongDespiteManyHandoversInBetween(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
 		03/03/2026 09:00 a submit draft

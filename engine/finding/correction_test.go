@@ -19,7 +19,7 @@ func TestMissingApologyIsChargedToUnitThatEndedCaseByMistake(t *testing.T) {
 	}
 }
 
-func TestCorrectionIsSecondPromiseOnlyIfItPostponesDateOnLaterDay(t *testing.T) {
+func TestCorrectingPromisedDateCountsAsSecondApologyOnlyIfPostponedOnLaterDay(t *testing.T) {
 	for _, c := range []struct {
 		at, date string
 		want     int

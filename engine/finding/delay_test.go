@@ -68,7 +68,7 @@ func TestOverdueFindingNamesPartyThatCausedDelay(t *testing.T) {
 }
 
 // The expert held the case twice as long as the leader, but only the leader went over a limit.
-func TestTheUnitThatExceedsItsLimitIsResponsible(t *testing.T) {
+func TestOverdueFindingBlamesUnitThatExceededStepTimeLimitNotLongestAssignee(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -80,7 +80,7 @@ func TestTheUnitThatExceedsItsLimitIsResponsible(t *testing.T) {
 	w.wantLateResult()
 }
 
-func TestIdleFindingBecomesOverdueFinding(t *testing.T) {
+func TestIdleFindingIsReplacedByOverdueFindingOnceCaseDueDatePasses(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -110,7 +110,7 @@ func TestDelayCausedByRepeatedReturnsIsReportedAsPingPongNotOverdue(t *testing.T
 	w.wantLateResult()
 }
 
-func TestLateRequestGetsOverdueFindingWhileStillUnanswered(t *testing.T) {
+func TestChildCasePastItsDueDateGetsOverdueFindingWhileStillUnanswered(t *testing.T) {
 	w := newWorld(t, "reply", standard(t))
 	w.c.Parent = journal.CaseRef{Case: "p1", District: "d1"}
 	w.play(`

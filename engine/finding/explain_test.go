@@ -32,7 +32,7 @@ func TestBracketedTextAppearsOnlyIfPlaceholdersHaveValues(t *testing.T) {
 	}
 }
 
-func TestADueAtMidnightBelongsToTheDayThatItEnds(t *testing.T) {
+func TestFindingExplanationShowsMidnightDueTimeAs2400OfPreviousDay(t *testing.T) {
 	x := indicator.Indicator{Message: i18n.Verbatim("{from} to {to}")}
 	midnight := time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC)
 	for seq, want := range []string{"01/03/2027 00:00 to 01/03/2027 24:00", "28/02/2027 24:00 to 01/03/2027 24:00"} {

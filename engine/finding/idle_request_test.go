@@ -9,7 +9,7 @@ import (
 )
 
 // Lea asks at hour 1, so the office's five days end with her step, at hour 48. She last touches the case at hour 40.
-func TestAnOfficerIsNotIdleWhileTheOfficeThatSheAskedIsLate(t *testing.T) {
+func TestOfficerGetsNoIdleFindingWhileWaitingForLateAnswerOfConsultedOffice(t *testing.T) {
 	const asks = "1 lea request.ask request=county:police reason; "
 	for story, want := range map[string]bool{
 		asks + "40 lea mark plan=2; 90 county/pat @agree; 90 lea submit": false,

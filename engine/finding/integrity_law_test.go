@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-func TestDetectorsAgreeWithNaiveJournalReader(t *testing.T) {
+func TestImproperDocumentRequestFindingsMatchNaiveImplementationOnRandomCases(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
 	attachments := []string{"drawings", "title", "consent"}
 	rapid.Check(t, func(r *rapid.T) {

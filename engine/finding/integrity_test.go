@@ -99,7 +99,7 @@ func TestFindingForSecondDocumentRequestExplainsCauseAndNamesOfficers(t *testing
 	}
 }
 
-func TestPromptRepeatForUploadedDocumentsIsNoFinding(t *testing.T) {
+func TestRepeatingDocumentRequestWithin16WorkingHoursOfUploadCausesNoFinding(t *testing.T) {
 	const asked = `
 		04/03/2026 08:00 desk open title
 		05/03/2026 09:00 appraiser ask reason lacks=drawings
@@ -121,7 +121,7 @@ func TestPromptRepeatForUploadedDocumentsIsNoFinding(t *testing.T) {
 	}})
 }
 
-func TestAProcedureMayAllowASecondRequest(t *testing.T) {
+func TestSecondDocumentRequestCausesNoFindingIfProcedureAllowsTwo(t *testing.T) {
 	for transition, want := range map[string][]string{"request": {"3,5 06/03/2026 10:00 25h0m0s"}, "request_twice": nil} {
 		w := newTask(t)
 		w.indicatorSet = newTown(t).indicatorSet
@@ -251,7 +251,7 @@ func TestNoApologyIsOwedForLimitShorterThanDay(t *testing.T) {
 
 // A closure that is recorded only after the case is late retracts the lateness and the findings that rested on it. A
 // closure that is announced in advance moves the due date before it passes.
-func TestLaterClosureRetractsLatenessAndItsFindings(t *testing.T) {
+func TestMissingApologyFindingFollowsDueDateMovedByOfficeClosure(t *testing.T) {
 	for _, x := range []struct {
 		recorded string
 		silent   []string

@@ -106,7 +106,7 @@ func (names) Party(p finding.Party) i18n.Text { return i18n.Text{EN: p.Unit + p.
 func (names) Timer(name string) i18n.Text     { return i18n.Text{EN: name} }
 func (names) Zone() calendar.Zone             { return calendar.Zone{} }
 
-func TestOfRejectsInconsistentEntries(t *testing.T) {
+func TestComputingFindingsFailsOnJournalWithTwoOpeningEntries(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
 	if found, err := finding.Of(w, w.machine, nil, w.now); len(found) > 0 || err != nil {

@@ -48,7 +48,7 @@ func checkNews(r finding.ConfigLog, m *procedure.Machine, entries []journal.Entr
 	return nil
 }
 
-func TestEveryFindingIsReportedAsNewAtSomeEntry(t *testing.T) {
+func TestEveryFindingOfRandomCaseIsAnnouncedAsNewAtSomeJournalEntry(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		task := newTask(t) // its cases go round in loops
 		wander(r, task, 30)
@@ -76,7 +76,7 @@ func TestOverdueFindingNamesEarlierAssigneeAfterCalendarCorrection(t *testing.T)
 	w.wantParties("overdue", "held expert/expert")
 }
 
-func TestLoopAndItsLaterPassersAreReportedAsNew(t *testing.T) {
+func TestPingPongFindingIsAnnouncedAsNewForEachOfficerWhoJoinsLoop(t *testing.T) {
 	w := newTask(t)
 	w.play(begun + `
 		03/03/2026 09:00 a forward unit=e reason

@@ -99,7 +99,7 @@ func TestReissuedCaseCountsAsWaitingAgainWhenDetectingCherryPicking(t *testing.T
 
 // Letters from the morning are left untouched, while letters from the same afternoon are written. All have the same
 // limit, so none counts as easier.
-func TestLaterCasesWithSameLimitDoNotCountAsEasier(t *testing.T) {
+func TestFinishingNewerCasesFirstIsNotCherryPickingIfTimeLimitsAreEqual(t *testing.T) {
 	w := newTown(t)
 	w.letters("morning", 3, at("02/03/2026 08:00"))
 	issue := w.letters("afternoon", 30, at("02/03/2026 16:00"))
@@ -133,7 +133,7 @@ func TestEvidenceOfCherryPickingDoesNotCarryOverToNextQuarter(t *testing.T) {
 }
 
 // Office findings depend only on what people did, and not on how often the cases were surveyed.
-func TestOfficeFindingsDoNotDependOnSurveyFrequency(t *testing.T) {
+func TestCherryPickingFindingIsSameHoweverOftenStatisticsAreComputed(t *testing.T) {
 	w := newTown(t)
 	w.neglectPermits("02/03/2026", func(now time.Time) { w.survey(finding.Survey{To: now}) })
 	w.offices("16/03/2026 17:00", "easy-first expert 3/3 02/03 09:00-10/03 15:00")

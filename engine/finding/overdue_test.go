@@ -90,7 +90,7 @@ func lateForSigning(t *testing.T) *world {
 	return w
 }
 
-func TestDelayAfterDueDateIsAlsoCharged(t *testing.T) {
+func TestOverdueFindingAlsoBlamesOfficerWhoOverranStepAfterCaseWasAlreadyLate(t *testing.T) {
 	w := lateForSigning(t)
 	w.play(`
 		02/06/2026 17:00 leader note reason
@@ -101,7 +101,7 @@ func TestDelayAfterDueDateIsAlsoCharged(t *testing.T) {
 }
 
 // The leader's share begins on 1 June at 08:00 and reaches eight hours at 17:00. No entry follows.
-func TestOfficersDelayIsReportedInPeriodInWhichItReachesThreshold(t *testing.T) {
+func TestOfficersOverdueFindingAppearsInReportPeriodWhenDelayReachesEightHours(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -114,7 +114,7 @@ func TestOfficersDelayIsReportedInPeriodInWhichItReachesThreshold(t *testing.T) 
 	wantHoursOverdue(t, w.surveyed("02/06/2026 00:00", "02/06/2026 10:00"), "leader 10")
 }
 
-func TestShareOfDelayIsReportedFromOneFifthOrEightHours(t *testing.T) {
+func TestOfficerGetsOverdueFindingForAtLeastOneFifthOfDelayOrEightHours(t *testing.T) {
 	for _, c := range []struct {
 		submitted, signed string
 		want              []string
@@ -197,7 +197,7 @@ func (w *world) wantShares(want ...string) {
 }
 
 // The expert's step takes 128 hours of 88, and nobody can work on it for the 96 hours from 5 to 20 May.
-func TestAVacancyIsAFindingOnlyIfThePostWasLeftUnfilled(t *testing.T) {
+func TestDelayFromVacantPostIsBlamedOnParentUnitButDelayFromStaffLeaveIsNot(t *testing.T) {
 	sendOnLeave := func(w *world, firstDay int) {
 		w.reorganise("04/05/2026 17:30", func(f *organisation.File) {
 			from := calendar.DateOf(2026, 5, firstDay)

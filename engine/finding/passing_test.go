@@ -22,7 +22,7 @@ import (
 
 // Each kind of buck-passing is followed by similar stories that are honest. A step allows 48 hours, so sitting on a
 // case means keeping it for more than 24.
-func TestBuckPassingIsFoundAndHonestCounterpartsAreNot(t *testing.T) {
+func TestLateOrRepeatedHandoversAreReportedAsBuckPassingButLegitimateOnesAreNot(t *testing.T) {
 	const (
 		filedAgain = "; 70 dan open plan=1 unit=land"
 		goesSouth  = "2 lea refuse reason; 9 south/dan open unit=land plan="

@@ -38,7 +38,7 @@ func (w *town) reads(s *finding.Survey, id string, want ...string) {
 
 // Of 284 cases that a commune took over, 127 were resolved in time, 94 were resolved late, and 57 are open and overdue.
 // The rate counts the overdue cases too.
-func TestOnTimeRateCountsOpenOverdueCases(t *testing.T) {
+func TestOnTimeRateCountsOpenOverdueCasesAsLate(t *testing.T) {
 	w := newTown(t)
 	start := at("02/03/2026 09:00")
 	settle := func(id string, days int) {
@@ -66,7 +66,7 @@ func TestOnTimeRateCountsOpenOverdueCases(t *testing.T) {
 	w.reads(s, "ageing", "0-5 6/0=6.0", "6-10 0/0=0.0", "11-20 0/0=0.0", "21-60 57/0=57.0", "61 0/0=0.0")
 }
 
-func TestCaseAgeSurvivesRefiling(t *testing.T) {
+func TestAgeingIndicatorCountsResubmittedCaseFromFirstApplication(t *testing.T) {
 	w := newTown(t)
 	w.cases["again"] = &casefile.Case{
 		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Predecessor: journal.Predecessor{FirstOpened: at("02/03/2026 09:00"), Seq: 2},
@@ -104,7 +104,7 @@ func TestCaseIsJudgedSeparatelyByOriginalAndCurrentDueDate(t *testing.T) {
 }
 
 // A case that was given back and filed again is as old as its first receipt.
-func TestACaseFiledAgainKeepsItsAge(t *testing.T) {
+func TestResubmittedCaseFallsInAgeBandOfItsFirstTimeOfReceipt(t *testing.T) {
 	w := newTown(t)
 	w.cases["again"] = &casefile.Case{
 		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Predecessor: journal.Predecessor{FirstOpened: at("02/03/2026 09:00"), Seq: 4},

@@ -14,7 +14,7 @@ func earlier(entered, received string) string {
 		entered + " appraiser correction.confirm"
 }
 
-func TestCaseEnteredByNextWorkingDayHasNoFinding(t *testing.T) {
+func TestCaseRecordedByWorkingDayAfterReceiptGetsNoFindingForLateDataEntry(t *testing.T) {
 	for name, story := range map[string]string{
 		"the same day":                        earlier("06/03/2026 16:00", "06/03/2026_07:10"),
 		"Friday, entered after Monday closed": earlier("09/03/2026 17:40", "06/03/2026_08:00"),

@@ -32,7 +32,7 @@ func claimedPermit(t *testing.T) *world {
 	return w
 }
 
-func TestADelayInAVoidedCaseIsChargedOnce(t *testing.T) {
+func TestReplacementCaseTakesOverOverdueFindingOfVoidedCaseWithoutDuplicatingIt(t *testing.T) {
 	shelver := []string{"held appraiser/appraiser2"}
 	withUnit := []string{"held appraiser/appraiser2, held appraiser"} // the second case lay unassigned for 8 hours
 	for _, c := range []struct {
@@ -80,7 +80,7 @@ func TestVoidingLateCaseChargesUnitThatOverranNotLastAssignee(t *testing.T) {
 	w.wantShares("appraiser 25") // its first run took 129 hours of 104
 }
 
-func TestTheTimeUntilALateReplacementIsChargedToWhoeverVoided(t *testing.T) {
+func TestDelayBetweenVoidingCaseAndOpeningReplacementIsChargedToVoidingUnit(t *testing.T) {
 	w := claimedPermit(t)
 	w.void("15/05/2026 09:00", "appraiser")
 	w.replace("25/05/2026 09:00")

@@ -9,7 +9,7 @@ import (
 )
 
 // A district may have recorded an indicator set of its own, and its configuration log must stay readable.
-func TestRecordedIndicatorSetMayUseRetiredFeatures(t *testing.T) {
+func TestIndicatorSetWithRetiredDetectorLoadsWithoutErrorAndDropsThatIndicator(t *testing.T) {
 	indicatorSet, diags := finding.NewIndicatorSet(indicator.Data{Name: "own", Edition: "1", Indicators: []indicator.Indicator{
 		{ID: "refiled", Detector: "refiled", Severity: indicator.Warning, Message: i18n.Verbatim("{steps}")},
 		{

@@ -85,7 +85,7 @@ func TestForwardingFindingIsListedForManagerAboveBothUnits(t *testing.T) {
 	}
 }
 
-func TestHeadForwardsOnlyBetweenUnitsThatTheyOversee(t *testing.T) {
+func TestUnitHeadCanForwardSubordinatesCaseOnlyBetweenUnitsTheyOversee(t *testing.T) {
 	m := playMatter(t, loopOfUnits)
 	// Hal now oversees Parks too, but still not Roads.
 	m.load(strings.Replace(fmt.Sprintf(wardOfMatter, "north"), "Parks, parent: board", "Parks, parent: land", 1))

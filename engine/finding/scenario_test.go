@@ -34,7 +34,7 @@ func (w *world) late(timer, until string) map[string]string {
 
 // The specialist shelves the case until its last minutes. The leader, who gets it at 16:40 and signs the next morning,
 // is not to blame.
-func TestShelvedCaseIsChargedToSpecialistNotLastMinuteSigner(t *testing.T) {
+func TestOverdueFindingBlamesOfficerWhoSatOnCaseNotSignerWhoGotItAtLastMinute(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.play(`
 		04/05/2026 08:00 desk open
@@ -142,7 +142,7 @@ func TestUnassignedCaseFinishedWithinLimitHasNoFinding(t *testing.T) {
 
 // A copy asked for on Friday after the cut-off is due on the Saturday that is
 // worked by swap; on an ordinary weekend, on Monday.
-func TestCaseFallsDueOnSwappedWorkingSaturday(t *testing.T) {
+func TestOverdueFindingStartsOnSaturdayWhenCalendarMakesItAWorkingDay(t *testing.T) {
 	for _, c := range []struct{ received, due string }{
 		{"21/08/2026 15:20", "22/08/2026 17:00"},
 		{"14/08/2026 15:20", "17/08/2026 17:00"},

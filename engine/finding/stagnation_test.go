@@ -150,7 +150,7 @@ func TestSilentConsultedBodyIsReportedAsOverdue(t *testing.T) {
 }
 
 // A closure recorded afterwards refutes the findings about the days it closes.
-func TestRetractedExpiryRemovesItsFindings(t *testing.T) {
+func TestOfficeClosureEnteredLaterRemovesOverdueFindingUntilNewDueDatePasses(t *testing.T) {
 	w := newWorld(t, "land", standard(t))
 	w.do("04/05/2026 08:00 ward open")
 	w.do("26/05/2026 08:00")
@@ -206,7 +206,7 @@ func (w *world) correct(when string, closed ...string) {
 }
 
 // Nobody takes a case that arrives on Monday 4 May at 08:00. Its step is due on 18 May.
-func TestOngoingIdleCountsSameHoursAsBreakdown(t *testing.T) {
+func TestIdleFindingOfUnassignedCaseHasSameHoursAsTimeBreakdown(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.do("04/05/2026 08:00 desk open")
 	w.do("15/05/2026 15:00")

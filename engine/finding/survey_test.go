@@ -26,7 +26,7 @@ func found(s *finding.Survey, id string) (list []string) {
 	return list
 }
 
-func TestSurveyFiltersByPeriodUnitAndProcedure(t *testing.T) {
+func TestSurveyStatisticsCountOnlyCasesOfSelectedPeriodUnitAndProcedure(t *testing.T) {
 	w := newTown(t)
 	w.open("old", "letter", at("02/03/2026 09:00"))
 	w.do("old", at("03/03/2026 09:00"), "expert", "issue")
@@ -97,7 +97,7 @@ func TestSurveySplitsLateCasesHoursBetweenSelectedUnitAndOthers(t *testing.T) {
 }
 
 // A day declared closed after the office passed the case on is not its working time.
-func TestDayClosedAfterwardsIsNotCountedAsWorkingTime(t *testing.T) {
+func TestSurveyExcludesRetroactiveOfficeClosureFromUnitsHoursWorked(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 08:00"))
 	w.do("c", at("03/03/2026 11:00"), "expert", "submit")

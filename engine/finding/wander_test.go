@@ -91,7 +91,7 @@ func TestRandomRoutingGivesAtMostOneFindingPerPartyThatPassedCaseOn(t *testing.T
 	}
 }
 
-func TestHoursInFindingNeverExceedBreakdown(t *testing.T) {
+func TestHoldingTimeInBuckPassingFindingsNeverExceedsPartysTimeInCaseBreakdown(t *testing.T) {
 	var checked time.Duration
 	rapid.Check(t, func(r *rapid.T) {
 		w := newTask(t)

@@ -92,7 +92,7 @@ func TestNumberFormattedInInstalledLanguageParsesBack(t *testing.T) {
 	expect(t, got, "1250")
 }
 
-func TestTextStaysUsableAfterCataloguesAreReplaced(t *testing.T) {
+func TestExistingTextIsTranslatedWithCurrentCataloguesAfterTheyAreReplaced(t *testing.T) {
 	install(t, signIn)
 	text := T("%s!", T("Sign in"))
 	install(t, polishFiles, polishFiles, signIn)
@@ -115,7 +115,7 @@ func TestVerbatimTextIsNotTranslatedByMatchingCatalogueEntry(t *testing.T) {
 	expect(t, own.In(VI), "Cầu Am")
 }
 
-func TestParseCatalogueAcceptsWhatEditorsWrite(t *testing.T) {
+func TestParseCatalogueAcceptsBOMCRLFTabsAndFuzzyOrUntranslatedEntries(t *testing.T) {
 	for name, po := range map[string]string{
 		"byte order mark and CRLF": "\ufeff" + strings.ReplaceAll(signIn, "\n", "\r\n"),
 		"decomposed accents":       strings.Replace(signIn, "à", "a\u0300", 1),

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/loop"
 )
 
-func TestJudgeGivesBuckPassingVerdictAndEvidenceForSequenceOfHandovers(t *testing.T) {
+func TestJudgeDecidesWhetherHandoversWithoutWorkAmountToBuckPassing(t *testing.T) {
 	empty := func(kind loop.Kind, unit, step string, held, allowed time.Duration) loop.Pass {
 		by := loop.Party{Unit: unit}
 		return loop.Pass{Kind: kind, By: by, IsEmpty: true, Step: step, Held: held * time.Hour, Allowed: allowed * time.Hour}

@@ -53,7 +53,7 @@ func TestOfficerIsAlwaysNotifiedOfLoginChange(t *testing.T) {
 
 // A merged ward's former districts also store its officers' names. They must get no alert, because no background work
 // would send and remove it there.
-func TestEmailChangeAfterDistrictMergerLeavesNoUnsentAlertBehind(t *testing.T) {
+func TestOfficerEmailChangeAfterMergerQueuesNoAlertInFormerDistrict(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	town := Replaced(WardWithMail, "district: ward", "district: town\ncontinues: ward")
 	town = Replaced(town, "binh@ward", "binh@town")

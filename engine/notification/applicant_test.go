@@ -95,7 +95,7 @@ func TestApplicantGetsCorrectionWhenResultIsWithdrawn(t *testing.T) {
 	c.expect(time.Hour, "")
 }
 
-func TestVoidIsAnnouncedOnlyToPreviouslyNotifiedApplicant(t *testing.T) {
+func TestApplicantIsNotifiedOfVoidedCaseOnlyIfNotifiedAboutItBefore(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	notified, unnotified := c.OpenWithContact(citizen), c.OpenWithContact("other@home.example")
 	c.Act(notified, "request", "an")
@@ -105,7 +105,7 @@ func TestVoidIsAnnouncedOnlyToPreviouslyNotifiedApplicant(t *testing.T) {
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "đã hủy", "không phải là từ chối")
 }
 
-func TestApplicantOfDuplicateIsNotifiedOfOtherReceipt(t *testing.T) {
+func TestNotificationOfCaseVoidedAsDuplicateSaysThatAnotherReceiptExists(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	original, duplicate := c.OpenWithContact("other@home.example"), c.OpenWithContact(citizen)
 	c.Act(duplicate, "request", "an")
@@ -138,7 +138,7 @@ func TestApplicantGetsCorrectionWhenNotifiedTransitionIsTakenBack(t *testing.T) 
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại")
 }
 
-func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
+func TestApplicantEmailAddressRejectedByMailServerIsNotRetriedUntilCorrected(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	id, other := c.OpenWithContact("nobody@home.example"), c.OpenWithContact(citizen)
 	c.Act(id, "request", "an")
@@ -167,7 +167,7 @@ func TestARejectedAddressGetsNothingUntilItIsCorrected(t *testing.T) {
 	}
 }
 
-func TestAnOfficersRejectedAddressIsNotTriedEachDay(t *testing.T) {
+func TestOfficerEmailAddressRejectedByMailServerIsTriedOnceAndRaisesAlert(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	c.Load(Replaced(WardWithMail, "binh@", "nobody@"))
 	c.expect(time.Second, "binh:account")
@@ -183,7 +183,7 @@ func TestAnOfficersRejectedAddressIsNotTriedEachDay(t *testing.T) {
 	}
 }
 
-func TestAnUnreachableMailServerIsPausedForAll(t *testing.T) {
+func TestMailServerOutagePausesAllEmailsAndTheyAreSentAfterRecovery(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	for range 5 {
 		c.Act(c.OpenWithContact(citizen), "request", "an")
@@ -204,7 +204,7 @@ func TestAnUnreachableMailServerIsPausedForAll(t *testing.T) {
 	}
 }
 
-func TestAfterARestoreEachOpenCaseGetsItsStatusOnce(t *testing.T) {
+func TestApprovingRestoredBackupSendsOneStatusEmailToApplicantOfEachOpenCase(t *testing.T) {
 	ctx, c := t.Context(), cityOfApplicants(t, ProcedureTexts["permit"])
 	signed, ended := c.OpenWithContact(citizen), c.OpenWithContact(citizen)
 	c.OpenWithContact("")
@@ -227,7 +227,7 @@ func TestAfterARestoreEachOpenCaseGetsItsStatusOnce(t *testing.T) {
 	c.expect(time.Hour, "")
 }
 
-func TestServingOfficerIsWarnedBeforeErasure(t *testing.T) {
+func TestAdministratorCannotEraseOfficerWhileAccountChangeAlertToThemIsUnsent(t *testing.T) {
 	ctx, c := t.Context(), newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	file := strings.NewReplacer(
 		"an@ward.example, roles: [desk", "an@ward.example, roles: [desk, administrator",
@@ -283,7 +283,7 @@ func TestOneOfficersFailingNotificationHoldsUpNoOther(t *testing.T) {
 	}
 }
 
-func TestApplicantGetsCorrectionWhenResultDependedOnReopenedChild(t *testing.T) {
+func TestApplicantIsToldResultIsWithdrawnOnceReopeningOfChildCaseIsConfirmed(t *testing.T) {
 	ctx, c := t.Context(), cityOfApplicants(t, ProcedureTexts["permit"])
 	id := c.OpenWithContact(citizen)
 	c.Act(id, "consult", "an")
@@ -299,7 +299,7 @@ func TestApplicantGetsCorrectionWhenResultDependedOnReopenedChild(t *testing.T) 
 	wantWords(t, c.expect(10*time.Minute, "applicant:status")[0], "rút lại")
 }
 
-func TestARejectedMessageDoesNotBlockTheNext(t *testing.T) {
+func TestEmailRejectedByMailServerDoesNotBlockNextEmailToSameApplicant(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	c.RejectedTopic = view.TopicNewDate
 	id := c.OpenWithContact(citizen)
@@ -323,7 +323,7 @@ func TestApplicantIsNotifiedAgainWhenPeriodToCollectResultExpires(t *testing.T) 
 	c.expect(36*24*time.Hour, "applicant:result")
 }
 
-func TestMigrationToAnotherLimitNotifiesApplicantOfNewDate(t *testing.T) {
+func TestMigratingCaseToVersionWithShorterTimeLimitNotifiesApplicantOfNewDueDate(t *testing.T) {
 	ctx, c := t.Context(), cityOfApplicants(t, ProcedureTexts["permit"])
 	c.OpenWithContact(citizen)
 	second := strings.NewReplacer(
@@ -364,7 +364,7 @@ func withoutSender(t *testing.T, s store.Store) *notifyingCity {
 	return &notifyingCity{City: OpenCity(t, engine.Config{Store: s, Plugins: []engine.Plugin{notification.New(notification.Config{})}})}
 }
 
-func TestApprovalPreviewOfRestoredBackupCountsUnsentNotifications(t *testing.T) {
+func TestRestoreApprovalPreviewCountsApplicantNotificationsThatApprovalWillSend(t *testing.T) {
 	c := cityOfApplicants(t, endsAtSigning)
 	notified, parked, unread := c.OpenWithContact(citizen), c.OpenWithContact(citizen), c.OpenWithContact(citizen)
 	grant := func(id string) {
@@ -410,7 +410,7 @@ func TestNotificationDoesNotCallFirstDueDateNew(t *testing.T) {
 	wantWords(t, c.expect(10*time.Minute, "applicant:new_date")[0], "có ngày hẹn trả: ")
 }
 
-func TestApplicantIsNotifiedOfChildCasesRequest(t *testing.T) {
+func TestApplicantIsNotifiedUnderParentCaseNumberWhenChildCaseRequestsDocuments(t *testing.T) {
 	c := &notifyingCity{Outbox: new(Outbox)}
 	c.City = CityOfParts(t, engine.Config{
 		Store:   memory.New(memory.Config{Virtual: true}),
@@ -446,7 +446,7 @@ type spreadStore struct{ *storetest.Faulty }
 
 func (spreadStore) MixesDistricts() bool { return false }
 
-func TestApplicantGetsNoCancellationOfRequestWhileChildCasesDistrictIsDown(t *testing.T) {
+func TestOutageOfChildCasesDistrictDoesNotTellApplicantDocumentRequestIsCancelled(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		s, outbox := spreadStore{storetest.NewFaulty(memory.New(memory.Config{}))}, new(Outbox)
@@ -501,7 +501,7 @@ func (s damagedJournal) Load(ctx context.Context, keys []store.Key) ([]store.Loa
 	return cases, err
 }
 
-func TestApprovalPreviewOfRestoredBackupSkipsCorruptCase(t *testing.T) {
+func TestRestoreApprovalPreviewLeavesCorruptCaseOutOfUnsentNotificationCount(t *testing.T) {
 	c := cityOfApplicants(t, endsAtSigning)
 	damaged, sound := c.OpenWithContact(citizen), c.OpenWithContact(citizen)
 	c.expect(10*time.Minute, "") // until the subscription has run, no entry counts as unread
@@ -515,7 +515,7 @@ func TestApprovalPreviewOfRestoredBackupSkipsCorruptCase(t *testing.T) {
 	}
 }
 
-func TestApplicantIsNotNotifiedOfTakenBackRequest(t *testing.T) {
+func TestApplicantIsNotNotifiedOfDocumentRequestUndoneWithinTenMinutes(t *testing.T) {
 	c := cityOfApplicants(t, ProcedureTexts["permit"])
 	id := c.OpenWithContact(citizen)
 	c.Act(id, "request", "an")

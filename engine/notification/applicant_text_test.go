@@ -98,7 +98,7 @@ func TestApplicantIsNotAskedToCollectDeliveredResult(t *testing.T) {
 	}
 }
 
-func TestApplicantIsAskedToPayFee(t *testing.T) {
+func TestNotificationAndCaseHeadlineAskApplicantToPayWhenFeeIsCharged(t *testing.T) {
 	withFee := strings.NewReplacer(
 		"  size: {", "  fee_due: {type: money, title: Phí | Fee}\n  size: {",
 		"      pass: {", "      charge: {title: Tính phí | Charge, needs: [fee_due], issues: notice, to: pay}\n      pass: {",
@@ -125,7 +125,7 @@ states:
 	}
 }
 
-func TestApplicantIsNotifiedOfNoticeAwaitingResponse(t *testing.T) {
+func TestNotificationAsksApplicantToRespondWhenCaseWaitsForTheirAnswerToNotice(t *testing.T) {
 	withUndertaking := strings.NewReplacer(
 		"      pass: {", "      invite: {title: Mời | Invite, issues: notice, to: undertake}\n      pass: {",
 		"\nstates:\n", `
@@ -150,7 +150,7 @@ states:
 	}
 }
 
-func TestApplicantsReplyGoesToDesk(t *testing.T) {
+func TestEmailToApplicantHasFrontDeskAddressAsReplyTo(t *testing.T) {
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	c.Load(Replaced(WardWithMail, "phone: 0900 000 100,", "phone: 0900 000 100, email: desk@ward.example,"))
 	id := c.openWithContact("desk")

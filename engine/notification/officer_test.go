@@ -30,7 +30,7 @@ func (c *notifyingCity) assign(id, officer string) {
 	Must(c.T, err)
 }
 
-func TestNewAssigneeIsNotifiedOnceOfEarlierWarning(t *testing.T) {
+func TestNewAssigneeGetsDueDateWarningOnceEvenIfItWasIssuedBeforeAssignment(t *testing.T) {
 	c, id, _ := newWarnedCases(t)
 	c.assign(id, "binh")
 	wantWords(t, c.expect(10*time.Minute, "binh:due")[0], "17:00", "đã hết thời gian")
@@ -54,7 +54,7 @@ func TestNewAssigneeIsNotifiedOnceOfEarlierWarning(t *testing.T) {
 	}
 }
 
-func TestAWarningIsNotHeldBackBeyondItsDate(t *testing.T) {
+func TestDueDateWarningIsSentPromptlyIfBatchingWouldDelayItPastDueDate(t *testing.T) {
 	c, first, second := newWarnedCases(t)
 	c.expect(6*time.Hour, "")
 	c.assign(first, "binh")
@@ -63,14 +63,14 @@ func TestAWarningIsNotHeldBackBeyondItsDate(t *testing.T) {
 	c.expect(10*time.Minute, "binh:due")
 }
 
-func TestSubstituteIsNotifiedOfEarlierWarning(t *testing.T) {
+func TestSubstituteGetsDueDateWarningIssuedBeforeAssigneeWentOnLeave(t *testing.T) {
 	c, _, _ := newWarnedCases(t)
 	c.Load(WardWithMail + `leave: [{officer: an, from: "2026-03-09", to: "2026-03-09", substitute: binh}]`)
 	c.expect(10*time.Minute, "binh:due")
 }
 
 // The check is due on Tuesday evening, and the case returns to it on Wednesday.
-func TestLateStepNotificationSaysIfNoTimeWasLeft(t *testing.T) {
+func TestLateStepNoteSaysNoTimeWasLeftOnlyIfCaseReturnedToAlreadyExpiredStep(t *testing.T) {
 	const note = "bước này đã hết thời gian"
 	c := newNotifyingCity(t, ProcedureTexts["permit"], nil)
 	id := c.OpenWithContact("")
@@ -113,7 +113,7 @@ func TestOfficerIsNotifiedWhenSupplementArrives(t *testing.T) {
 
 // The documents come with a transition that stays in the waiting state, so the engine itself records that the wait is
 // over.
-func TestDeskIsNotifiedWhenLastDocumentArrives(t *testing.T) {
+func TestDeskOfficersExceptSubmitterAreNotifiedWhenLastRequestedDocumentArrives(t *testing.T) {
 	notified := map[string]string{engine.ActorApplicant: "an:returned binh:returned", "an": "binh:returned"}
 	for supplier, want := range notified {
 		t.Run("brought by "+supplier, func(t *testing.T) {

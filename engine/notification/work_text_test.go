@@ -19,7 +19,7 @@ func TestNotificationIncludesEveryReminderForSameCase(t *testing.T) {
 	}
 }
 
-func TestRemindersAreListedBeyondTheRowLimit(t *testing.T) {
+func TestNotificationListsAllRemindersEvenIfTheyExceedItsMaximumRowCount(t *testing.T) {
 	var n workNotification
 	for i := range notificationRows + 1 {
 		c := &view.Case{ID: fmt.Sprint(i), Number: fmt.Sprintf("ward-260302-%04d", i+1)}

@@ -71,7 +71,7 @@ func TestThreeWayMergeEqualsApplyingEditsInSequence(t *testing.T) {
 	}
 }
 
-func TestMergeKeepsOfficerRemovedAndRejectsClashingIDs(t *testing.T) {
+func TestThreeWayMergeDoesNotRestoreRemovedOfficerAndRejectsTwoPeopleWithOneID(t *testing.T) {
 	edited, current := twoUnits(), twoUnits()
 	edited.SetPost("land", "binh", []string{"surveyor"})
 	current.RemoveOfficer("binh")
@@ -88,7 +88,7 @@ func TestMergeKeepsOfficerRemovedAndRejectsClashingIDs(t *testing.T) {
 	}
 }
 
-func TestRoleBindingsFollowChangesOfPosts(t *testing.T) {
+func TestMovingOfficersOrDissolvingUnitUpdatesWhichUnitsEachRoleIsAssignedTo(t *testing.T) {
 	f := twoUnits()
 	f.SetPost("desk", "chi", []string{"surveyor"})
 	f.RemovePost("land", "chi")
@@ -109,7 +109,7 @@ func TestNewIDDerivesUnusedIDFromName(t *testing.T) {
 	}
 }
 
-func TestMergeDoesNotRestoreDroppedProcedure(t *testing.T) {
+func TestThreeWayMergeDoesNotRestoreProcedureThatOneSideRemovedAndOtherEdited(t *testing.T) {
 	base, edited := twoUnits(), twoUnits()
 	base.Procedures, edited.Procedures = []organisation.Procedure{{Name: "p", Version: 1}}, []organisation.Procedure{{Name: "p"}}
 	if got, err := organisation.Merge(base, edited, twoUnits()); err != nil || len(got.Procedures) > 0 {
@@ -117,7 +117,7 @@ func TestMergeDoesNotRestoreDroppedProcedure(t *testing.T) {
 	}
 }
 
-func TestMergeKeepsUnitAddedToRoleThatOtherSideRemoved(t *testing.T) {
+func TestThreeWayMergeKeepsOnlyNewUnitWhenOneSideExtendsRoleAndOtherRemovesIt(t *testing.T) {
 	bound := func(units ...string) *organisation.File {
 		f := twoUnits()
 		if len(units) > 0 {

@@ -79,7 +79,7 @@ func TestOrganisationChangeTakesEffectJustAfterItsTimestamp(t *testing.T) {
 	}
 }
 
-func TestViewResolvesBindingsRolesDivisionsAndHeads(t *testing.T) {
+func TestViewReturnsUnitsOfRoleRolesOfOfficerAndDivisionAndHeadOfUnit(t *testing.T) {
 	v := timeline(t, "2026-03-02T01:00:00Z", ward()).Latest()
 	if got := v.BoundUnits("certified-copy", "justice"); !cmp.Equal(got, []string{"to-1"}) {
 		t.Errorf("own binding: %v", got)
@@ -119,7 +119,7 @@ func TestViewResolvesBindingsRolesDivisionsAndHeads(t *testing.T) {
 
 // Leave begins and ends with local dates: at 17:00 UTC the date in Vietnam is
 // the next one.
-func TestLeaveFollowsLocalDates(t *testing.T) {
+func TestSubstitutionDuringLeaveStartsAndEndsAtLocalMidnightNotUTC(t *testing.T) {
 	v := timeline(t, "2026-03-02T01:00:00Z", ward()).Latest()
 	for _, c := range []struct {
 		at   string
@@ -198,7 +198,7 @@ func draw(t *rapid.T, label string) *organisation.File {
 	return f
 }
 
-func TestCheckReportsEveryDiagnostic(t *testing.T) {
+func TestCheckReportsEveryErrorInOrganisationFileInBothLanguages(t *testing.T) {
 	if diags := ward().Check(); len(diags) > 0 {
 		t.Fatalf("the sample is faulty: %v", diags)
 	}

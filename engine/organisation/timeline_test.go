@@ -134,7 +134,7 @@ func TestViewAtEachTimeMatchesFileThenInForce(t *testing.T) {
 	})
 }
 
-func TestInvalidChangesAreReported(t *testing.T) {
+func TestTimelineRejectsMalformedOrganisationChangeAndStaysUnchanged(t *testing.T) {
 	line := timeline(t, "2026-03-02T01:00:00Z", ward())
 	before := ask(line.Latest(), instant("2026-12-02T01:00:00Z"))
 	good := organisation.Fact{Kind: organisation.ProcedureFact, Key: "p", Body: "1"}

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-func TestViewsShareVersionTableWithoutAffectingEachOther(t *testing.T) {
+func TestSuccessiveViewsShareMemoryButEachKeepsItsOwnProcedureVersions(t *testing.T) {
 	wanted := map[*View]map[string]int{}
 	copies := map[*row[int]]bool{}
 	view := emptyView

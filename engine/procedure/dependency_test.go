@@ -79,7 +79,7 @@ func TestMutualResultDependencyIsReportedAsCycle(t *testing.T) {
 }
 
 // There is no cycle if some path to the result avoids it.
-func TestAvoidableDependencyIsNotReportedAsCycle(t *testing.T) {
+func TestDocumentDependencyCycleIsNotReportedIfSomePathToResultAvoidsIt(t *testing.T) {
 	opening := func(d *Definition) *TransitionDef { return d.Open }
 	for name, change := range map[string]func(alley *Definition, c catalogue){
 		"another procedure gives the paper too": func(d *Definition, c catalogue) {
@@ -119,7 +119,7 @@ func TestAvoidableDependencyIsNotReportedAsCycle(t *testing.T) {
 }
 
 // A document that only a refusal needs is not reported along with one that the result needs.
-func TestOnlyDependenciesThatBlockResultAreReported(t *testing.T) {
+func TestDependencyCycleWarningOmitsDocumentNeededOnlyForRefusal(t *testing.T) {
 	c := catalogue{}
 	d := c.add("alley", from("land_plan", "land-use"), from("old_plan", "land-use"))
 	c.add("land-use", from("alley_plan", "alley"))

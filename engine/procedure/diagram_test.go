@@ -61,7 +61,7 @@ func TestDiagramsMatchGoldenFiles(t *testing.T) {
 	}
 }
 
-func TestDiagramIgnoresFileOrder(t *testing.T) {
+func TestDiagramIsUnchangedWhenStatesAreReorderedInProcedureFile(t *testing.T) {
 	m := read(t, "house-construction-permit", same)
 	other := read(t, "house-construction-permit", func(s string) string {
 		line := regexp.MustCompile(`(?m)^  refused: .*\n`).FindString(s)

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestMayFillAllowsOnlyPermittedParties(t *testing.T) {
+func TestMayFillTellsWhetherApplicantOfficeOrParentCaseMaySetField(t *testing.T) {
 	for _, tc := range []struct {
 		field             Field
 		applicant, office bool

@@ -94,7 +94,7 @@ func TestNextReturnsDestinationDeclaredInFile(t *testing.T) {
 	})
 }
 
-func TestNextDelegatesToFSM(t *testing.T) {
+func TestNextTakesDestinationStateFromUnderlyingFSMLibrary(t *testing.T) {
 	m, _ := Compile(permit(), children)
 	m.fsms = &fsmPool{events: fsm.Events{{Name: "send_back", Src: []string{"sign"}, Dst: "collect"}}}
 	if to, ok := m.Next("sign", "send_back", 0); to != "collect" || !ok {
@@ -145,7 +145,7 @@ func BenchmarkCompile(b *testing.B) {
 	}
 }
 
-func TestLookUpDoesNotAllocate(t *testing.T) {
+func TestLookingUpStateTransitionTimerOrFieldDoesNotAllocate(t *testing.T) {
 	m, _ := Compile(permit(), children)
 	n := testing.AllocsPerRun(100, func() {
 		if m.State("sign").Transition("send_back") == nil || m.Timer("legal") == nil || m.Field("floors") == nil {

@@ -92,7 +92,7 @@ func (f facts) Value(field string) Value {
 	return Value{}
 }
 
-func TestGuardEvaluationMatchesVectors(t *testing.T) {
+func TestGuardExpressionsEvaluateToResultsListedInTestVectorFile(t *testing.T) {
 	file, err := os.Open(filepath.Join("testdata", "guard", "vectors.jsonl"))
 	if err != nil {
 		t.Fatal(err)

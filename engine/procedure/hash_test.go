@@ -27,7 +27,7 @@ func form(d *Definition) *Machine {
 }
 
 // Each kind of change affects the rules hash, the texts hash, both or neither.
-func TestEachChangeAffectsOnlyExpectedHashes(t *testing.T) {
+func TestRuleEditsChangeRulesHashAndWordingEditsChangeOnlyTextsHash(t *testing.T) {
 	type row struct {
 		name                 string
 		change               func(d *Definition)
@@ -157,7 +157,7 @@ func TestNewChildVersionDoesNotChangeParentHashes(t *testing.T) {
 }
 
 // sends_back on a transition is the same as sends_back on each branch that has a destination.
-func TestSendsBackOnTransitionOrBranchesGivesSameHash(t *testing.T) {
+func TestRulesHashIsSameWhetherSendsBackIsSetOnTransitionOrOnItsBranches(t *testing.T) {
 	of, each := permit(), permit()
 	of.transitionDef("draft", "submit").SendsBack = true
 	each.transitionDef("draft", "submit").Choose[1].SendsBack = true
@@ -166,7 +166,7 @@ func TestSendsBackOnTransitionOrBranchesGivesSameHash(t *testing.T) {
 	}
 }
 
-func TestOrderDoesNotChangeTheHashes(t *testing.T) {
+func TestShufflingDeclarationsOfProcedureChangesNeitherRulesHashNorTextsHash(t *testing.T) {
 	want := form(permit())
 	rapid.Check(t, func(t *rapid.T) {
 		d := permit()

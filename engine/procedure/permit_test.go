@@ -205,7 +205,7 @@ func (d *Definition) transitionDef(state, event string) *TransitionDef {
 	panic("no move " + event)
 }
 
-func TestPermitCompilesWithoutDiagnostics(t *testing.T) {
+func TestExamplePermitAndConsultationProceduresCompileWithoutDiagnostics(t *testing.T) {
 	for _, d := range []*Definition{permit(), consultation()} {
 		m, diags := Compile(d, children)
 		for _, f := range diags {

@@ -8,7 +8,7 @@ import (
 )
 
 // Package source checks the keys of the reference, and runs its examples.
-func TestReferenceListsEveryCheckAndKeyword(t *testing.T) {
+func TestLanguageReferenceListsEveryDiagnosticCodeAndKeyword(t *testing.T) {
 	b, err := os.ReadFile("../../procedures/LANGUAGE.md")
 	if err != nil {
 		t.Fatal(err)

@@ -70,7 +70,7 @@ func wantText(t *testing.T, doc report.City, want ...string) {
 }
 
 // Of the 100 cases that fall due in March, 25 are late and 15 are withdrawn.
-func TestDistrictsAreSortedByMissedResultsAndPraisedOnlyWithoutAny(t *testing.T) {
+func TestOverviewRanksDistrictsByMissedDueDatesAndPraisesNoDistrictThatMissedOne(t *testing.T) {
 	c := overviewCity(t)
 	wards, cases := map[string]*City{}, map[string][]string{}
 	for name, n := range map[string]int{"brisk": 32, "picky": 32, "shelving": 32, "hamlet": 4} {

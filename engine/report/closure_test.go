@@ -28,7 +28,7 @@ func findingsOf(r report.DistrictReport, indicator string) []report.CaseFinding 
 
 // The permits of Monday 2 March were due on the 9th, and are due on the 11th with the storm. The permit of 23 March was
 // due on the 30th, and is due on 1 April.
-func TestClosureRecordedInAprilCorrectsMarchReport(t *testing.T) {
+func TestOfficeClosureRecordedLaterUpdatesLateCaseCountsInEarlierMonthsReport(t *testing.T) {
 	c := VirtualCity(t)
 	signed, withdrawn, hopeless := c.Open("").Case, c.Open("").Case, c.Open("").Case
 	c.MustDo(signed, "pass", "an", march(6, 9)) // the signature was due on the 9th, too

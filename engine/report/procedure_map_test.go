@@ -170,7 +170,7 @@ func TestProcedureMapDoesNotCountUndatedOpenCaseIn1970(t *testing.T) {
 		"A1 police: 0 here, 0 overdue, 0 late; 0 measured, - and - of -; 0 of 0 over by 0")
 }
 
-func TestProcedureMapRefusesWhatDoesNotExist(t *testing.T) {
+func TestProcedureMapRejectsUnknownProcedureAndInvalidPeriod(t *testing.T) {
 	reports := report.For(newKioskMarket(t).Client)
 	for _, test := range []struct {
 		name   string

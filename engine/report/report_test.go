@@ -18,7 +18,7 @@ import (
 
 // A report finds in the log exactly what was found while the cases ran (law 5). As of an
 // earlier instant it finds what was known then.
-func TestReportFindingsMatchLiveFindings(t *testing.T) {
+func TestReportRecomputesFromJournalSameFindingsAsWereRaisedWhileCasesWereOpen(t *testing.T) {
 	c := VirtualCity(t)
 	late, thrown := c.Open("").Case, c.Open("").Case
 	for day := range 2 {

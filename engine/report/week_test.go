@@ -59,7 +59,7 @@ func workloads(doc report.City) (rows []string) {
 	return rows
 }
 
-func TestWeeksCountUnfinishedWork(t *testing.T) {
+func TestWeeklyOverviewFiguresIncludePendingAndOverdueCasesAsWellAsFinishedOnes(t *testing.T) {
 	c, _ := threeWeeks(t)
 	want := []string{
 		"2026-W10: 3 received, 1 on time, 0 missed, 2 pending, 0 overdue, 0 h",
@@ -98,7 +98,7 @@ func TestWeeklyFiguresIncludeOverdueCasesWhenQueriedExactlyAtEndOfWeek(t *testin
 	}
 }
 
-func TestOverviewSeparatesCurrentAssigneeFromAttributedTime(t *testing.T) {
+func TestOverviewListsOpenCasesUnderCurrentAssigneeButDelayUnderWhoeverCausedIt(t *testing.T) {
 	c, _ := threeWeeks(t)
 	for period, want := range map[view.Period][]string{
 		"2026-W11": {
@@ -128,7 +128,7 @@ func TestOverviewSeparatesCurrentAssigneeFromAttributedTime(t *testing.T) {
 	wantText(t, doc, "Total · 0/2 0.0% 0/2 0.0% 1 · 154 h", "Bottleneck: Check", "share of the delay: binh (Desk) 100%")
 }
 
-func TestAnOfficersRowNeedsTheRightToTheirWorkLog(t *testing.T) {
+func TestOverviewShowsOfficersRowOnlyToCallersAllowedToReadTheirWorkLog(t *testing.T) {
 	c, _ := threeWeeks(t)
 	for caller, want := range map[string]string{
 		"em": "binh an rest chi dung rest", "dung": "chi dung rest", "chi": "chi", "hoa": "",
@@ -176,7 +176,7 @@ func TestPassingOnOrShelvingAnOverdueCaseImprovesNoFigureOfItsOfficer(t *testing
 	}
 }
 
-func TestOverviewMessageListsOverdueCaseUnderLargestDelayShare(t *testing.T) {
+func TestOverviewMessageListsOverdueCaseUnderOfficerWhoDelayedItMostNotCurrentHolder(t *testing.T) {
 	c, shelved := threeWeeks(t)
 	c.MustDo(shelved, "pass", "binh", march(18, 9))
 	doc, err := report.For(c.InDistrict("ward").InLanguage("en")).Overview(t.Context(), report.OverviewQuery{Urgent: true})
@@ -198,7 +198,7 @@ func TestWaitForOutsideBodyIsAttributedToNoUnit(t *testing.T) {
 	}
 }
 
-func TestAConfidentialCaseIsInNoWeekAndNoQueue(t *testing.T) {
+func TestOverviewOmitsConfidentialCaseFromWeeklyFiguresAndQueues(t *testing.T) {
 	c := CityRunning(t, ConfidentialPermit)
 	c.Open("")
 

@@ -204,7 +204,7 @@ func TestOverrunStepIsLoggedInMonthOfItsTransitionAndNotAsOnTime(t *testing.T) {
 	}
 }
 
-func TestReleasingAndReclaimingDoesNotRenewTimeBudget(t *testing.T) {
+func TestReleasingAndReclaimingCaseDoesNotResetOfficersAllowedTimeInWorkLog(t *testing.T) {
 	m := newMarket(t, "")
 	id := m.receive(on(3, 9, 9), "").Case
 	m.MustDo(id, engine.Claim, "gam", on(3, 9, 9))
@@ -232,7 +232,7 @@ func TestWorkLogExcludesLeaveFromHeldTime(t *testing.T) {
 	m.wantCharges(m.wantLog("gam", "2026-03", "held 32 of 24, over 8, finished true"), id)
 }
 
-func TestUndoneEndingDoesNotCountAsFinishedWork(t *testing.T) {
+func TestWorkLogStopsCountingRefusedCaseAsFinishedOnceItIsReopened(t *testing.T) {
 	m := newMarket(t, "")
 	id := m.receive(on(3, 9, 9), "").Case
 	m.MustDo(id, engine.Claim, "gam", on(3, 9, 9))

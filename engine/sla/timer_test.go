@@ -50,7 +50,7 @@ func TestReplayingRecordedChangesRebuildsTimerWithoutCalendar(t *testing.T) {
 	checkTime(t, "FirstDue", timer.FirstDue, march(9, 10))
 }
 
-func TestOnlyStepTimerGetsNewOriginalDueDate(t *testing.T) {
+func TestRestartResetsOriginalDueDateOfStepTimerButNotOfLegalTimer(t *testing.T) {
 	counter := sla.Counter{Calendar: office()}
 	start := sla.Change{Limit: workingHours(8)}
 	for name, want := range map[string]time.Time{"legal": march(3, 10), sla.StepTimer: march(5, 10)} {

@@ -25,7 +25,7 @@ func TestTypedErrorsMatchTheirSentinelAndGiveDetails(t *testing.T) {
 	}
 }
 
-func TestOutcomeKindsHaveNames(t *testing.T) {
+func TestOutcomeKindStringReturnsLowercaseNameOfEachKind(t *testing.T) {
 	for kind, want := range map[OutcomeKind]string{0: "none", Won: "won", Replayed: "replayed", Conflict: "conflict", Failed: "failed"} {
 		if got := kind.String(); got != want {
 			t.Errorf("kind %d is %q, want %q", kind, got, want)

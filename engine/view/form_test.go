@@ -62,7 +62,7 @@ func TestFormSchemaRequiresAddressForPostalDelivery(t *testing.T) {
 	}
 }
 
-func TestBoundWithoutSchemaKeywordGoesIntoDescription(t *testing.T) {
+func TestMinimumDateOfFormFieldGoesIntoJSONSchemaDescription(t *testing.T) {
 	due := view.FormField{Name: "due", Title: "Due", Help: "Ask first.", Type: "string", Format: "date", Min: "2026-03-02", Limits: "Not before 02/03/2026."}
 	wantSchema(t, view.Form{due}, `{"type": "object", "properties": {
 		"due": {"title": "Due", "description": "Ask first. Not before 02/03/2026.", "type": "string", "format": "date"}

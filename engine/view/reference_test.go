@@ -66,7 +66,7 @@ func compare(t *testing.T, rows, want map[string][]string) {
 	}
 }
 
-func TestTheReferenceListsEveryRefusal(t *testing.T) {
+func TestReferenceDocsListEveryRefusalCodeWithItsArguments(t *testing.T) {
 	source, want := readAll(t, "../casefile/*.go")+readAll(t, "../decider/*.go"), map[string][]string{}
 	for _, code := range matches(`\w +Code = "(\w+)"`, source) {
 		want[code] = casefile.RefusalArgs[casefile.Code(code)]
@@ -80,7 +80,7 @@ func TestTheReferenceListsEveryRefusal(t *testing.T) {
 	}
 }
 
-func TestTheReferenceListsEveryBuiltinAndObstacle(t *testing.T) {
+func TestReferenceDocsListEveryBuiltInCommandAndReasonForRefusingMigration(t *testing.T) {
 	source := readAll(t, "../decider/*.go")
 	for heading, names := range map[string][]string{
 		"Built-in commands": journal.BuiltinEvents(),
@@ -130,7 +130,7 @@ func TestReferenceListsEveryJournalEntryKindAndField(t *testing.T) {
 	}
 }
 
-func TestTheReferenceListsEveryIndicator(t *testing.T) {
+func TestReferenceDocsListEveryFindingTypeWithItsMessageArguments(t *testing.T) {
 	inJSON := strings.NewReplacer("{holder}", "{held}", "{sender}", "{sent}", "{returner}", "{returned}",
 		"{units}", "{parties}", "{lost}", "{working_seconds}")
 	standard, err := shipped.IndicatorSet("standard")
@@ -191,7 +191,7 @@ var notInJSON = map[string]string{
 	"Postponement.Message":     "it is a wording of its other fields and of the entry",
 }
 
-func TestWhatThePagesShowOfACaseIsInItsJSON(t *testing.T) {
+func TestEveryCaseDetailFieldIsIncludedInJSONUnlessExplicitlyExempt(t *testing.T) {
 	seen := map[reflect.Type]bool{}
 	var visit func(reflect.Type)
 	visit = func(typ reflect.Type) {
@@ -216,7 +216,7 @@ func TestWhatThePagesShowOfACaseIsInItsJSON(t *testing.T) {
 }
 
 // A program must be able to name every stored kind without importing package journal.
-func TestEveryKindOfEntryHasAConstant(t *testing.T) {
+func TestViewPackageExportsConstantForEveryJournalEntryKind(t *testing.T) {
 	constants := matches(`Entry\w+ += journal\.(\w+)`, readAll(t, "entry_kind.go"))
 	for _, kind := range matches(`(\w+) +Kind = "\w+"`, readAll(t, "../journal/*.go")) {
 		if !slices.Contains(constants, kind) {

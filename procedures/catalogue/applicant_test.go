@@ -27,7 +27,7 @@ func applicantTransitions(m *procedure.Machine) []*procedure.Transition {
 	return slices.DeleteFunc(transitions, func(trans *procedure.Transition) bool { return !slices.Contains(trans.By, procedure.ByApplicant) })
 }
 
-func TestAnApplicantGetsHelpWithEveryQuestion(t *testing.T) {
+func TestEveryFieldAndDocumentAskedOfApplicantHasBilingualHelpText(t *testing.T) {
 	for _, m := range machines(t) {
 		for _, transition := range applicantTransitions(m) {
 			for _, need := range transition.Needs {
@@ -53,7 +53,7 @@ func TestEveryOnlineProcedureCanRequestMissingDocumentsInFirstState(t *testing.T
 }
 
 // An applicant cannot confirm their own payment. They submit a proof, which the next step can reject.
-func TestAnOfficerChecksEveryProofOfPayment(t *testing.T) {
+func TestEveryPaymentStateRequiresProofOfPaymentThatNextStepCanReject(t *testing.T) {
 	const paymentDue = 6 // the national status
 	for _, m := range machines(t) {
 		for _, state := range m.States {
@@ -73,7 +73,7 @@ func TestAnOfficerChecksEveryProofOfPayment(t *testing.T) {
 
 // Each procedure that applicants can open is filed with different values in each field of its form, and then accepted.
 // The due dates may differ only for fields that are marked as the applicant's, and must differ for those in want.
-func TestOnlyFieldsMarkedAsApplicantsLetApplicantChangeDueDate(t *testing.T) {
+func TestFormAnswersAffectDueDateOnlyInFieldsMarkedAsApplicantsChoice(t *testing.T) {
 	testenv.NeedFull(t)
 
 	want := []string{"civil-status-correction.kind", "death-bundle.wants_survivor_benefit"}

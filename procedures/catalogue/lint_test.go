@@ -150,7 +150,7 @@ func TestEveryStateHasMatchingNationalStatus(t *testing.T) {
 
 // If a procedure has the state arrived, the time before the receipt has a limit, the legal
 // timers start with the receipt, and an office that is late can apologise.
-func TestTimeBetweenArrivalAndReceiptHasLimit(t *testing.T) {
+func TestArrivedStateHasOwnTimeLimitAndLegalTimersStartOnlyAtReceipt(t *testing.T) {
 	for _, m := range machines(t) {
 		arrived := m.State("arrived")
 		if arrived == nil {
@@ -176,7 +176,7 @@ func TestTimeBetweenArrivalAndReceiptHasLimit(t *testing.T) {
 }
 
 // Every procedure that people file has a scenario, with its usual path and its failures.
-func TestEveryProcedureHasAScenario(t *testing.T) {
+func TestEveryTopLevelProcedureHasScenarioFileThatIncludesFailurePaths(t *testing.T) {
 	for _, m := range machines(t) {
 		b, err := os.ReadFile(filepath.Join("testdata", m.Name, "scenario.txt"))
 		parents := slices.Equal(m.Open.By, []string{procedure.ByParent})
@@ -229,7 +229,7 @@ func TestEveryDeskProcedureSignsAndHandsOverResultsLikeOneStopTemplate(t *testin
 
 // Wherever a result awaits collection, it can be reissued, and that starts every timer which had stopped there. The
 // results of an interlinked case come from its parts, so it has no step that could make them again.
-func TestAWrongResultCanBeReissued(t *testing.T) {
+func TestEveryStateAwaitingResultCollectionAllowsReissueThatRestartsTimers(t *testing.T) {
 	const handled = 9 // the national status
 	for _, m := range machines(t) {
 		for _, s := range m.States {

@@ -174,7 +174,7 @@ func TestShippedDistrictsHaveTwoOfficersWhereSeparationOfDutiesApplies(t *testin
 
 // A child is first held by a unit bound to its first owner role, in this
 // district or in the one that the binding names.
-func TestChildCasesFirstOwnerRoleIsBoundToUnit(t *testing.T) {
+func TestEveryUnitThatReceivesChildCaseHasRoleThatOwnsChildsFirstState(t *testing.T) {
 	files, all := samples(t)
 	for name, f := range files {
 		for _, m := range all {

@@ -15,7 +15,7 @@ import (
 var update = flag.Bool("update", false, "take the README's screenshots again")
 
 // Building the sample city takes seconds, so the tests of its screens share one.
-func TestDemoInABrowserShowsOverdueCaseAndEachRole(t *testing.T) {
+func TestDemoInABrowserShowsOverdueCaseInBothLanguagesAndScreensOfEachStaffRole(t *testing.T) {
 	browsertest.Chromium(t)
 	started := startServer(t, "--demo", "--lang", "en")
 	site := strings.TrimSuffix(started["url"], "/")

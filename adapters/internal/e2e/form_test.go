@@ -258,7 +258,7 @@ func TestJSONSchemaValidatorAndEngineRejectSameFields(t *testing.T) {
 	}
 }
 
-func TestSchemaComparisonDetectsInjectedDifference(t *testing.T) {
+func TestComparisonOfJSONSchemaAndEngineValidationDetectsDeliberatelyLoosenedSchema(t *testing.T) {
 	nodeModules(t, "ajv", "ajv-formats")
 	t.Parallel()
 	ward := openSampleDistricts(t, nil).Operator().InDistrict(formWard)

@@ -8,7 +8,7 @@ import (
 )
 
 // An empty folder becomes a province with 12 wards and a land office, and a ward's administrator gets a password.
-func TestAWorkbookSetsUpAProvince(t *testing.T) {
+func TestUploadingDistrictAndStaffSheetsCreatesWardsAndInvitationsForTheirAdministrators(t *testing.T) {
 	b := setUpProvince(t)
 
 	wards := "Code,Title,Level,land_office\n900,Văn phòng đăng ký đất đai,province\n"

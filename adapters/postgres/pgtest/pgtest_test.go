@@ -10,7 +10,7 @@ import (
 )
 
 // A cluster applies its settings, keeps commits across a crash, and removes its files on Close.
-func TestAClusterSurvivesACrashAndLeavesNothing(t *testing.T) {
+func TestClusterKeepsCommitsAcrossCrashAndRemovesItsFilesOnClose(t *testing.T) {
 	c := pgtest.OwnCluster(t, "shared_buffers = 48MB", "work_mem = 3MB")
 	ask := func(query string) (answer string) {
 		t.Helper()
@@ -61,7 +61,7 @@ func TestAClusterSurvivesACrashAndLeavesNothing(t *testing.T) {
 	}
 }
 
-func TestFreePortReturnsPortInExpectedRange(t *testing.T) {
+func TestFreePortReturnsPortFrom20000To29999(t *testing.T) {
 	port, err := pgtest.FreePort()
 	if err != nil || port < 20000 || port >= 30000 {
 		t.Errorf("port %d, %v", port, err)

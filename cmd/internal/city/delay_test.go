@@ -4,7 +4,7 @@ import "testing"
 
 // If a unit was certainly idle, the merged label is certain too, even if the unit's share of the overdue time is
 // ambiguous.
-func TestMergeDelaysKeepsIdleLabelUnambiguousWhenOverdueLabelIsAmbiguous(t *testing.T) {
+func TestMergeDelaysYieldsCertainLabelWhenIdlenessIsCertainButOverdueShareIsAmbiguous(t *testing.T) {
 	part := func(indicator, ambiguous string) Label {
 		return Label{Case: "a", Indicator: indicator, Units: []string{"desk"}, Ambiguous: ambiguous}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/report"
 )
 
-func TestLiveCityHasLoopAndContinuesAfterVisitorStopsProcedures(t *testing.T) {
+func TestLiveSimulationKeepsRunningAfterProceduresAreWithdrawnAndHasLoopingCase(t *testing.T) {
 	files, err := city.SampleDistricts(1)
 	if err != nil {
 		t.Fatal(err)

@@ -8,7 +8,7 @@ import (
 )
 
 // The script wants to wait until a timer expires, but that timer has already stopped.
-func TestScenarioScriptAbortsIfTimerItShouldOverrunHasStopped(t *testing.T) {
+func TestScenarioScriptAbortsWhenWaitingForExpiryOfStoppedTimer(t *testing.T) {
 	stopped := sla.Timer{Name: "legal", Due: Start.Add(time.Hour), Active: false}
 	p := &process{}
 	p.latest.Timers = []sla.Timer{stopped}

@@ -38,7 +38,7 @@ func TestRedactRemovesPasswords(t *testing.T) {
 }
 
 // An address in another program's form must not become a SQLite file.
-func TestForeignDatabaseAddressIsNotTreatedAsSQLiteFile(t *testing.T) {
+func TestIsMalformedAddressTellsNonURLDatabaseAddressesFromSQLiteFilePaths(t *testing.T) {
 	for _, address := range []string{
 		"host=127.0.0.1 port=5432 user=motcua dbname=motcua", "dbname = motcua", "127.0.0.1:5432", "localhost:5432/motcua", "[::1]:5432",
 		"motcua@db.example:5432/motcua", "db1:5432,db2:5432", "motcua:secret@db/motcua",
@@ -57,7 +57,7 @@ func TestForeignDatabaseAddressIsNotTreatedAsSQLiteFile(t *testing.T) {
 	}
 }
 
-func TestHintForReturnsErrorsOwnHintForWrongAttachmentFolder(t *testing.T) {
+func TestHintForKeepsHintAlreadyAttachedToWrongAttachmentFolderError(t *testing.T) {
 	err := errs.New(errs.ErrInvalid, "the attachments of this database are not in this folder or bucket").
 		WithHint("all servers of one database must use the same folder or bucket for attachments").
 		About(errs.NounDocument)

@@ -39,7 +39,7 @@ func configured(t *testing.T, file string, env map[string]string, args ...string
 }
 
 // The command line overrides the environment, which overrides the file. The listing shows each source and no password.
-func TestSettingsFollowPrecedenceAndListTheirSource(t *testing.T) {
+func TestSettingsPreferFlagsOverEnvironmentOverFileAndListSourceOfEachValue(t *testing.T) {
 	env := map[string]string{
 		"MOTCUA_PUBLIC_URL":  "https://other.example",
 		"MOTCUA_DB":          "postgres://an:hunter2@h/d",

@@ -156,7 +156,7 @@ func sharedLog(t testing.TB, name string) []byte {
 }
 
 // The test compares every figure of the public logs, by each kind of unit. It omits the largest log to save time;
-// TestSampleLogsGiveKnownFigures covers that log.
+// TestSampleLogAnalysisMatchesIndependentlyCountedHandoversAndPingPongs covers that log.
 func TestSampleLogFiguresMatchReferenceImplementation(t *testing.T) {
 	for file, units := range map[string][]string{
 		"wabo_receipt.xes.gz":             {"org:group", "org:resource", "concept:name"},
@@ -186,7 +186,7 @@ func TestSampleLogFiguresMatchReferenceImplementation(t *testing.T) {
 }
 
 // The numbers below were counted by others, see the README beside the logs.
-func TestSampleLogsGiveKnownFigures(t *testing.T) {
+func TestSampleLogAnalysisMatchesIndependentlyCountedHandoversAndPingPongs(t *testing.T) {
 	for _, c := range []struct {
 		file, unit, missing string
 		want                [5]float64

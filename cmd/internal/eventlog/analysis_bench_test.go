@@ -60,7 +60,7 @@ func BenchmarkFigures(b *testing.B) {
 
 // The analysis keeps only one number for each case, and one or two for each visit. The test compares two logs, one ten
 // times as long as the other, and allows 40 bytes for each additional event.
-func TestAnalysisMemoryIsBounded(t *testing.T) {
+func TestLogAnalysisRetainsAtMost40BytesPerEvent(t *testing.T) {
 	testenv.NeedFull(t)
 	held := func(cases int) int64 {
 		r, w := io.Pipe()

@@ -58,7 +58,7 @@ func TestPingPongFindingsAppearInExactlyCasesWhereStatisticsCountPingPong(t *tes
 	})
 }
 
-func TestEvidenceEventsAloneReproduceFinding(t *testing.T) {
+func TestReanalysingOnlyEventsCitedAsEvidenceYieldsSameFinding(t *testing.T) {
 	cal, err := procedures.Calendar("weekdays")
 	if err != nil {
 		t.Fatal(err)

@@ -37,7 +37,7 @@ func straightCase(id string) []string {
 	return []string{id + ",2026-03-02,Desk", id + ",2026-03-02,Land", id + ",2026-03-03,Land", id + ",2026-03-04,Chair"}
 }
 
-func TestNewestFirstLogProducesNoFalseReturns(t *testing.T) {
+func TestLogSortedNewestFirstIsDetectedAndYieldsSameHandoverCountsAsOldestFirst(t *testing.T) {
 	for _, cases := range []int{1, 3000} { // 3000 cases are more than the sample that decides the direction
 		var oldestFirst []string
 		for id := range cases {

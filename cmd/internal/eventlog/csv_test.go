@@ -63,7 +63,7 @@ func TestCSVYieldsSameTracesAsXES(t *testing.T) {
 	}
 }
 
-func TestCSVKeepsCellsAsTheyAre(t *testing.T) {
+func TestCSVReaderPreservesLineBreaksAndQuotesInsideQuotedCells(t *testing.T) {
 	const doc = "case:concept:name,a\r\n\"1\r\n2\",\"\"\"\r\"\"\"\r\n\"1\n2\",x\r\n"
 	traces, _, err := openAll(strings.NewReader(doc), "log.csv", Options{})
 	if err != nil || len(traces) != 2 || traces[0].ID() != "1\r\n2" || traces[1].ID() != "1\n2" {
@@ -108,7 +108,7 @@ func TestCSVReaderKeepsOnlyRequestedColumns(t *testing.T) {
 	}
 }
 
-func TestHostileCSVIsRefused(t *testing.T) {
+func TestCSVReaderRejectsMalformedOrOversizedFiles(t *testing.T) {
 	small := Limits{Token: 1 << 17, Buffered: 1 << 20, Trace: 1 << 19}
 	many := strings.Repeat("7,some text of the case\n", 1<<16)
 	scattered := &repeat{head: "case:concept:name,a\n", unit: "1,aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\n", n: 1 << 20}
@@ -200,7 +200,7 @@ func TestInterleavedCSVRowsAreGroupedByCase(t *testing.T) {
 	})
 }
 
-func TestDecomposedUnicodeNamesAreNormalised(t *testing.T) {
+func TestCSVReaderConvertsDecomposedUnicodeInHeadersAndCellsToNFC(t *testing.T) {
 	text := "case,activity,time," + norm.NFD.String("Đơn vị") + "\r\n" +
 		"1,a,2026-03-02 09:00," + norm.NFD.String("Một cửa") + "\r\n" +
 		"1,b,2026-03-03 09:00,Một cửa\r\n"

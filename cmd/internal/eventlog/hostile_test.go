@@ -154,7 +154,7 @@ func TestSizeLimitRejectsFileOneByteTooLong(t *testing.T) {
 	}
 }
 
-func TestReaderMemoryIsBounded(t *testing.T) {
+func TestXESReaderStreams200000TracesWithin4MBOfHeap(t *testing.T) {
 	const traces = 200_000
 	in := &repeat{
 		head: "<log>",

@@ -24,7 +24,7 @@ units:
 `
 
 // A mapping file means the same whatever program saved it.
-func TestParseMappingIgnoresEditorDifferences(t *testing.T) {
+func TestParseMappingAcceptsByteOrderMarkCRLFAndDecomposedUnicode(t *testing.T) {
 	text := strings.Replace(full, "Group 1", "Tổ một cửa", 1)
 	got, err := ParseMapping("permit.mapping.yaml", []byte("\ufeff"+strings.ReplaceAll(norm.NFD.String(text), "\n", "\r\n")))
 	if err != nil || got.Units[0].Values["Tổ một cửa"] != "desk" {

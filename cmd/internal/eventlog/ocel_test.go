@@ -50,7 +50,7 @@ func TestOCELReaderGroupsEventsIntoTracesAndCountsOrphans(t *testing.T) {
 	}
 }
 
-func TestHostileOCELIsRefused(t *testing.T) {
+func TestOCELReaderRejectsMalformedOrOversizedFiles(t *testing.T) {
 	for _, c := range []struct{ doc, want string }{
 		{`{`, "the JSON file ends unexpectedly"},
 		{`{"events": [{}`, "the JSON file ends unexpectedly"},

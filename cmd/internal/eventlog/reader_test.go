@@ -23,7 +23,7 @@ func readAll(doc string, o Options) ([]*Trace, error) {
 	return traces, nil
 }
 
-func TestXESReaderHandlesEveryConstruct(t *testing.T) {
+func TestXESReaderParsesNamespacesEntitiesAndTypedAndNestedAttributes(t *testing.T) {
 	const doc = "\xef\xbb\xbf" + `<?xml version="1.0" encoding="utf-8" standalone='yes'?>
 <!-- a comment with <tags> and quotes ' " -->
 <x:log xes.version="1849.2016" xmlns:x="http://www.xes-standard.org">

@@ -47,7 +47,7 @@ func (n *counts) add(units []string) {
 	}
 }
 
-func TestSampleLogsHaveKnownCounts(t *testing.T) {
+func TestSampleLogsAreReadWithExpectedCaseEventActivityAndHandoverCounts(t *testing.T) {
 	for _, c := range []struct {
 		file                      string
 		cases, events, activities int
@@ -96,7 +96,7 @@ func TestSampleLogsHaveKnownCounts(t *testing.T) {
 	}
 }
 
-func TestSampleLogHasCaseAttributes(t *testing.T) {
+func TestSampleLogIsReadWithStartDateEndDateAndDeadlineAttributesOfCases(t *testing.T) {
 	ended, weeks := 0, map[int]int{}
 	for trace, err := range newXESReader(sharedLog(t, "wabo_receipt.xes.gz"), Options{}).Traces() {
 		if err != nil {

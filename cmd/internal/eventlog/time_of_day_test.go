@@ -2,7 +2,7 @@ package eventlog
 
 import "testing"
 
-func TestInformalTimesOfDayAreParsed(t *testing.T) {
+func TestDateParserAcceptsTwelveHourTimesAndTimeWrittenBeforeDate(t *testing.T) {
 	for text, want := range map[string]string{
 		"13/1/2026 8:05 CH":     "2026-01-13T20:05:00",
 		"13/1/2026 12:05:07 am": "2026-01-13T00:05:07",
@@ -16,7 +16,7 @@ func TestInformalTimesOfDayAreParsed(t *testing.T) {
 	}
 }
 
-func TestDeclaredSeparatorIsDetectedWithAnyLineEnding(t *testing.T) {
+func TestCSVSeparatorDeclaredInSepLineIsDetectedWithAnyLineEnding(t *testing.T) {
 	for _, end := range []string{"\n", "\r\n", "\r"} {
 		if comma, n := declaredSeparator([]byte("sep=;" + end + "a;b" + end)); comma != ';' || n != len("sep=;"+end) {
 			t.Errorf("%q: %q, %d bytes", end, comma, n)

@@ -96,7 +96,7 @@ func TestMappingExamplesInGuideParse(t *testing.T) {
 }
 
 // Names that look the same are one office or officer, shown as the log first spells them.
-func TestLookAlikeNamesAreMergedUnderFirstSpelling(t *testing.T) {
+func TestUnitNamesDifferingOnlyInLookAlikeOrInvisibleCharactersCountAsOneUnit(t *testing.T) {
 	spellings := []string{"\u00d0ịa chính", "Địa chính", "Địa\u00a0chính\u200b", "Đị\u0430 chính"}
 	for _, rule := range []UnitRule{
 		AttributeRule("u"),

@@ -100,7 +100,7 @@ func inXML(r rune) bool {
 }
 
 // Written XES conforms to the standard and reads back the same.
-func TestWrittenXESIsReadBack(t *testing.T) {
+func TestXESWriterOutputIsValidAndReadsBackAsSameTraces(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var b bytes.Buffer
 		want := traces(t, false)
@@ -153,7 +153,7 @@ func empty(t interface{ Fatal(...any) }, f *os.File) *os.File {
 }
 
 // OCEL differs from XES in that every value is text, and that events refer to objects.
-func TestWrittenOCELIsReadBack(t *testing.T) {
+func TestOCELWriterOutputIsValidAndReadsBackAsSameTraces(t *testing.T) {
 	f := spool(t)
 	rapid.Check(t, func(t *rapid.T) {
 		var b bytes.Buffer

@@ -441,7 +441,7 @@ func (w *town) compareTransitions(reader, path string, next []view.Option) {
 }
 
 // The test also checks that a transition is accepted if and only if it is listed as possible.
-func TestPageAndAPIShowSameValuesAndTransitions(t *testing.T) {
+func TestCasePageAndAPIShowSameFieldValuesAndPossibleTransitions(t *testing.T) {
 	counts := map[string]int{}
 	rapid.Check(t, func(t *rapid.T) {
 		w := newTown(t, counts)

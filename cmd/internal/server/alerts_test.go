@@ -62,7 +62,7 @@ func run(t *testing.T, s *server.Server) string {
 }
 
 // The log, the gauge and the page show the same alert, and the page shows it only to those who administer its district.
-func TestExpiringTokenRaisesAlertInLogMetricsAndPage(t *testing.T) {
+func TestExpiringAPITokenRaisesAlertInLogInMetricsAndOnAdministratorsPage(t *testing.T) {
 	const day = 24 * time.Hour
 	ctx, start := context.Background(), time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC)
 	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Builtins: engine.AllBuiltins()})

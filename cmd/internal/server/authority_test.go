@@ -31,7 +31,7 @@ func verify(leaf, issuer, root *x509.Certificate, host string, use x509.ExtKeyUs
 
 // The test assumes that an attacker has all the server's files, and that clients ignore the constraints of the root
 // certificate.
-func TestRootCertificateCannotSignForOtherSites(t *testing.T) {
+func TestStolenKeyOfServersOwnCertificateAuthorityCannotCertifyOtherSites(t *testing.T) {
 	now := time.Now()
 	for _, host := range []string{"192.168.1.5", "motcua.ward.example", "fd00::5"} {
 		folder := t.TempDir()

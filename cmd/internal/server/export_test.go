@@ -19,7 +19,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestWardAuditorCanDownloadAuditCopy(t *testing.T) {
+func TestAuditorCanDownloadDatabaseCopyWithoutPersonalDataOnlyForOwnDistrict(t *testing.T) {
 	ctx := t.Context()
 	check := func(err error) {
 		t.Helper()

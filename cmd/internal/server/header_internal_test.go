@@ -16,7 +16,7 @@ import (
 
 // Each caller sends 10 kB of a header, and the budget is 64 kB. So at most six of twenty can stay connected, and the
 // others are closed although the server would wait for them.
-func TestUnfinishedHeadersShareOneMemoryLimit(t *testing.T) {
+func TestConnectionsAreClosedWhenTheirUnfinishedHeadersExceedSharedMemoryBudget(t *testing.T) {
 	const request = "GET / HTTP/1.1\r\nHost: localhost\r\n"
 	unfinished := request + "Filler: " + strings.Repeat("x", 10<<10)
 
@@ -69,7 +69,7 @@ func TestUnfinishedHeadersShareOneMemoryLimit(t *testing.T) {
 	}
 }
 
-func TestAHeaderHasAtMostAHundredFields(t *testing.T) {
+func TestRequestWithMoreThan100HeaderFieldsIsRejectedWithStatus431(t *testing.T) {
 	for fields, want := range map[int]int{100: http.StatusNotFound, 101: http.StatusRequestHeaderFieldsTooLarge} {
 		r := httptest.NewRequest(http.MethodGet, "/", nil)
 		r.Header["Filler"] = make([]string, fields)

@@ -100,7 +100,7 @@ func (s *blockedStore) Commit(ctx context.Context, changes []store.Change) ([]st
 	return s.Store.Commit(ctx, changes)
 }
 
-func TestMetricsReflectServerActivity(t *testing.T) {
+func TestManagementAddressServesMetricsThatTrackCommitsOpenCasesAndAlerts(t *testing.T) {
 	const lots = 1e18
 	st, dir := &blockedStore{Store: memory.New(memory.Config{Virtual: true})}, t.TempDir()
 	eng := openWard(t, engine.Config{Store: st, Attachments: folder.NewAttachments(dir), Poll: 20 * time.Millisecond})

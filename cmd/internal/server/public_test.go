@@ -39,7 +39,7 @@ procedures: {civil-status-extract: {}}
 	return eng
 }
 
-func TestApplyingOnlineRequiresSignInMethod(t *testing.T) {
+func TestPublicPageOffersApplicantSignInOnlyWithIdentityProviderOrInDemo(t *testing.T) {
 	eng := onlineWard(t)
 	for name, c := range map[string]struct {
 		settings server.Settings

@@ -80,7 +80,7 @@ func TestShutdownCompletesRunningRequests(t *testing.T) {
 	}
 }
 
-func TestReadinessFollowsStoreHealth(t *testing.T) {
+func TestReadinessEndpointAndMetricReportNotReadyOnceStoreIsClosed(t *testing.T) {
 	url, _, _, st := serving(t, http.NotFoundHandler())
 	if code, _ := get(t, url+"//other.example/healthz"); code != 404 {
 		t.Errorf("a strange path is not left to the handler: %d", code)

@@ -193,7 +193,7 @@ func TestStallOfSynchronousStandbyRaisesAlertAndRecovers(t *testing.T) {
 }
 
 // PostgreSQL shows a commit to everybody once its waiting session is ended, although no standby has it.
-func TestStalledCommitIsNotAcknowledgedAfterItsSessionIsEnded(t *testing.T) {
+func TestStalledCommitAwaitingStandbyIsNotAcknowledgedWhenPostgresSessionIsTerminated(t *testing.T) {
 	s := startStalled(t)
 	s.exec(`alter system set synchronous_standby_names = '*'`, `select pg_reload_conf()`, `select pg_sleep(0.2)`)
 	for cases := 0; cases == 0; must(t, s.db.QueryRow(`select count(*) from motcua.cases`).Scan(&cases)) {
@@ -205,7 +205,7 @@ func TestStalledCommitIsNotAcknowledgedAfterItsSessionIsEnded(t *testing.T) {
 	s.wantRecovery()
 }
 
-func TestStallOfLockedWardRaisesAlertAndRecovers(t *testing.T) {
+func TestStallOnLockedDistrictRowRaisesAlertAndWritesResumeAfterUnlock(t *testing.T) {
 	s := startStalled(t)
 	tx, err := s.db.Begin()
 	must(t, err)

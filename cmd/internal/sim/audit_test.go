@@ -362,9 +362,9 @@ func otherValue(d dice, value, another any, columnType string) any {
 	return another
 }
 
-// TestChangedCells changes as many cells as MOTCUA_CELLS says, evenly from all columns. The runs take turns with a live
+// TestAuditDetectsChangedCellsInEveryDatabaseColumn changes as many cells as MOTCUA_CELLS says, evenly from all columns. The runs take turns with a live
 // SQLite file, a backup, and PostgreSQL.
-func TestChangedCells(t *testing.T) {
+func TestAuditDetectsChangedCellsInEveryDatabaseColumn(t *testing.T) {
 	total, err := strconv.Atoi(os.Getenv("MOTCUA_CELLS"))
 	if err != nil {
 		t.Skip("MOTCUA_CELLS is not set; ./test.sh checkpoints sets it")

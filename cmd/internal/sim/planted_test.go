@@ -10,7 +10,7 @@ import (
 
 // Each invariant about other offices must accept a correct run, and must fail once the test has falsified what the
 // invariant observes.
-func TestInvariantsAboutOtherOfficesDetectInjectedFaults(t *testing.T) {
+func TestInvariantsOnRequestsAndTransfersBetweenOfficesDetectInjectedFaults(t *testing.T) {
 	const (
 		opened   = "open case=1 procedure=certificate by=binh place=xa-b\n"
 		atWard   = opened + "office case=1.1 by=chi event=agree\n"

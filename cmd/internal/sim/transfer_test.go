@@ -56,7 +56,7 @@ func (w *world) labelSuccessor(id string) {
 	})
 }
 
-func TestPagesOfferTransferAndShowCaseChain(t *testing.T) {
+func TestCasePageOffersTransferToOtherDistrictAndBothCasesShowEachOthersNumber(t *testing.T) {
 	w := newWorld(t, []string{"transfer"})
 	defer w.close()
 	wantOnPage := func(officer, path, text string) {

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestTranslationOverrideDoesNotChangeVerdictFields(t *testing.T) {
+func TestTranslationOverrideChangesDisplayedAuditVerdictButNotItsUnderlyingText(t *testing.T) {
 	audit := auditview.Audit{Checkpoints: &auditview.CheckpointCover{Count: 2}}
 	want := audit.Claim()
 	catalogue, err := i18n.ParseCatalogue([]byte(`msgid ""

@@ -55,7 +55,7 @@ func TestChangingAnyByteInvalidatesCheckpoint(t *testing.T) {
 	}
 }
 
-func TestPastedCheckpointsAreParsed(t *testing.T) {
+func TestParseAllToleratesBOMAndExtraWhitespaceButRejectsStrayText(t *testing.T) {
 	s := sample(t)
 	all, err := checkpoint.ParseAll("\ufeff\n" + strings.ReplaceAll(s.Text+s.Text, "\n", " \r\n\r\n  "))
 	if err != nil || !slices.Equal(all, []checkpoint.Signed{s, s}) {

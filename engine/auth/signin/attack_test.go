@@ -34,7 +34,7 @@ func (o *office) deviceOf(officers ...string) (device string) {
 	return device
 }
 
-func TestAStrangerCannotLockAnOfficerOut(t *testing.T) {
+func TestOfficerCanSignInFromKnownDeviceDespiteStrangersPasswordGuesses(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
 	o.accept("chi", "")

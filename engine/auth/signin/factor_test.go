@@ -21,7 +21,7 @@ func TestSecondFactorAcceptsTheCodesOfRFC6238(t *testing.T) {
 	}
 }
 
-func TestSecondFactorAcceptsOnlyTheExactCodeWithinOneStep(t *testing.T) {
+func TestTOTPCodeIsAcceptedOnlyIfExactAndAtMostOneTimeStepEarlyOrLate(t *testing.T) {
 	const step = 37037036 // its code is 081804
 	for _, test := range []struct {
 		name, code string

@@ -7,7 +7,7 @@ import (
 )
 
 // At the first sweep, none of the 10,001 buckets is full. So the next comes when there are more than 20,002.
-func TestFullBucketsAreDroppedWhenTheirNumberHasDoubled(t *testing.T) {
+func TestRateLimiterDropsRefilledBucketsOnceBucketCountHasDoubled(t *testing.T) {
 	var l limiter
 	guessers := 0
 	guess := func(at time.Time, times int) {

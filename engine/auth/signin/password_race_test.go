@@ -22,7 +22,7 @@ func (s slowItemStore) PutItems(ctx context.Context, district string, items []st
 	return s.Store.PutItems(ctx, district, items)
 }
 
-func TestOfTwoSignInsAtOnceWithOneCodeOneWins(t *testing.T) {
+func TestOnlyOneOfTwoConcurrentSignInsWithSameTOTPCodeSucceeds(t *testing.T) {
 	o := officeOver(t, engine.Config{Store: slowItemStore{memory.New(memory.Config{Virtual: true})}})
 	must(t, o.engine.Advance(t.Context(), monday))
 	o.load(province)

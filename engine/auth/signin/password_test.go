@@ -85,7 +85,7 @@ func TestOfficerCanSignInWithPassword(t *testing.T) {
 	}
 }
 
-func TestSessionExpires(t *testing.T) {
+func TestIdleSessionExpiresWhileActiveSessionStaysValid(t *testing.T) {
 	o := newOffice(t)
 	in := func() string {
 		secret, _, err := o.StartSession(t.Context(), "ward", "binh")
@@ -122,7 +122,7 @@ func TestSessionExpires(t *testing.T) {
 	after(0, old, errs.ErrUnauthenticated) // the password was changed
 }
 
-func TestHeadsNeedASecondFactor(t *testing.T) {
+func TestUnitHeadNeedsValidTOTPCodeToSetPasswordAndSignIn(t *testing.T) {
 	o := newOffice(t)
 	secret := o.invite(o.As(gam, i18n.EN), "ward", "an")
 	for _, code := range []string{"", "000000"} {
@@ -201,7 +201,7 @@ func TestPasswordChangeKeepsTokensButInvitationRevokesThem(t *testing.T) {
 	o.unknown("made by who had the password before", token)
 }
 
-func TestGuessingIsSlowedDown(t *testing.T) {
+func TestSignInIsThrottledAfterFiveWrongPasswordsFromOneAddress(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
 	wrong := signin.Credentials{Login: "binh", Password: "wrong", Address: "192.0.2.1"}
@@ -250,7 +250,7 @@ func TestWeakPasswordsAreRefused(t *testing.T) {
 
 // The administrator of a merged district could have set a password for any officer ID, even one that belongs to
 // somebody else in the new ward.
-func TestPasswordDoesNotCarryOverMerger(t *testing.T) {
+func TestDistrictMergerInvalidatesPasswordsButKeepsSessions(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
 	in := signin.Credentials{Login: "binh", Password: password}
@@ -361,7 +361,7 @@ func TestPasswordIsRevokedWhenOfficerLeaves(t *testing.T) {
 	must(t, err)
 }
 
-func TestFirstInvitationLastsSevenDaysAndResetThree(t *testing.T) {
+func TestInvitationExpiresAfterSevenDaysAndPasswordResetLinkAfterThree(t *testing.T) {
 	for hasPassword, days := range map[bool]int{false: 7, true: 3} {
 		o := newOffice(t)
 		if hasPassword {

@@ -117,7 +117,7 @@ func TestDistrictCannotReuseServiceNameOfProvinceToken(t *testing.T) {
 	o.unknown("its district has joined the province", southern.Secret)
 }
 
-func TestNewServiceTokenRejectsInvalidService(t *testing.T) {
+func TestNewServiceTokenRejectsWrongProvinceReservedNameOrTooBroadOfficerScope(t *testing.T) {
 	o := newProvinces(t)
 	leaflets := []string{"leaflet"}
 	for why, x := range map[string]struct {

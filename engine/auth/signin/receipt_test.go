@@ -74,7 +74,7 @@ func TestWrongReceiptTakesSameTimeWhetherOrNotCaseExists(t *testing.T) {
 	})
 }
 
-func TestTryReceiptRejectsOversizedNumber(t *testing.T) {
+func TestTryReceiptRejectsOverlongCaseNumberAsUnauthenticated(t *testing.T) {
 	err := newOffice(t).TryReceipt(t.Context(), strings.Repeat("1", 1025), "198.51.100.1", func() error { return nil })
 	if !errors.Is(err, errs.ErrUnauthenticated) {
 		t.Errorf("got %v", err)

@@ -93,7 +93,7 @@ func (s pausingStore) Append(ctx context.Context, district string, expect int64,
 }
 
 // One node has found the database empty and is about to write, when another is asked to finish.
-func TestOfTwoSetupsAtOnceOneWins(t *testing.T) {
+func TestOnlyOneOfTwoConcurrentInitialSetupsCreatesDistrict(t *testing.T) {
 	st := memory.New(memory.Config{Virtual: true})
 	otherNode := officeOver(t, engine.Config{Store: st})
 	must(t, otherNode.engine.Advance(t.Context(), monday.Add(time.Hour)))

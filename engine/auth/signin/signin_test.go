@@ -143,7 +143,7 @@ func (o *office) invite(by *signin.Client, district, officer string) string {
 	return link.Query().Get("invitation")
 }
 
-func TestFindByLoginMatchesEmailOfficerIDUnlessOfficerHasOwnLogin(t *testing.T) {
+func TestFindByLoginAcceptsOfficerIDOnlyIfItIsEmailAddressAndOfficerHasNoOtherLogin(t *testing.T) {
 	o := newOffice(t)
 	o.load(`language: 1
 district: shire

@@ -45,7 +45,7 @@ func TestSharedSkipsSampleTestOnlyIfEnvironmentVariableIsUnset(t *testing.T) {
 	}
 }
 
-func TestEveryPropertyTestHasFixedCases(t *testing.T) {
+func TestEveryPackageWithPropertyTestsCallsFixProperties(t *testing.T) {
 	property := regexp.MustCompile(`(rapid\.Check|storetest\.Run)\(`)
 	hasProperty, isFixed := map[string]bool{}, map[string]bool{}
 	source := os.DirFS(Root(t))

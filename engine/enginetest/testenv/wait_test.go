@@ -19,7 +19,7 @@ func (r *fatalRecorder) Fatalf(format string, args ...any) {
 	runtime.Goexit()
 }
 
-func TestWaitsFailAfterTwoMinutesAndSayWhy(t *testing.T) {
+func TestWaitHelpersFailTestAfterTwoMinutesAndNameWhatTheyWaitedFor(t *testing.T) {
 	waits := map[string]func(t testing.TB, delay time.Duration){
 		"WaitUntil": func(t testing.TB, delay time.Duration) {
 			start := time.Now()

@@ -34,7 +34,7 @@ func TestExampleRunsTwiceWithSameOutput(t *testing.T) {
 	}
 }
 
-func TestExampleSourceStaysShort(t *testing.T) {
+func TestExampleHasAtMost40LinesAndImportsAtMostThreeProjectPackages(t *testing.T) {
 	text := must(os.ReadFile("main.go"))
 	if lines, ours := bytes.Count(text, []byte("\n")), bytes.Count(text, []byte("github.com/motcua/")); lines > 40 || ours > 3 {
 		t.Errorf("it has %d lines and imports %d of our packages", lines, ours)

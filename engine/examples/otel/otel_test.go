@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestCommandsAndDeliveriesAreTraced(t *testing.T) {
+func TestObserverRecordsOpenTelemetrySpansForCommandAndEventDelivery(t *testing.T) {
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

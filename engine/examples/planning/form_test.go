@@ -28,7 +28,7 @@ func commandOf(option view.Option, posted url.Values) engine.Command {
 	return engine.Command{Event: option.Event, Input: input}
 }
 
-func TestAFormBecomesACommand(t *testing.T) {
+func TestPostedHTMLFormIsConvertedToCommandAndEmptyRequiredFieldIsReported(t *testing.T) {
 	ctx := t.Context()
 	s := applied(t, demoCouncil())
 	check(t, s.engine.RunOnce(ctx))

@@ -42,7 +42,7 @@ func applied(t *testing.T, c council) *service {
 	return s
 }
 
-func TestLateApplicationProducesFindingAndNotice(t *testing.T) {
+func TestOverduePlanningApplicationProducesFindingAndSendsNotification(t *testing.T) {
 	ctx, c := t.Context(), demoCouncil()
 	var notices []string
 	c.notify = func(_ context.Context, _, text string) error { notices = append(notices, text); return nil }
@@ -78,7 +78,7 @@ func TestLateApplicationProducesFindingAndNotice(t *testing.T) {
 	}
 }
 
-func TestUnresponsiveRegistryDoesNotBlockCase(t *testing.T) {
+func TestCaseAdvancesToValidationWithoutFindingsWhenLandRegistryIsDown(t *testing.T) {
 	ctx, c := t.Context(), demoCouncil()
 	c.findTitle = func(context.Context, string) (string, error) { return "", errors.New("the registry is down") }
 	s := applied(t, c)

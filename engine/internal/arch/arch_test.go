@@ -17,7 +17,7 @@ func TestEveryPackageFollowsArchitectureRules(t *testing.T) {
 }
 
 // A rule about a path that no longer exists checks nothing, so a rename must update the rule too.
-func TestRulesReferOnlyToExistingPaths(t *testing.T) {
+func TestArchitectureRulesReferOnlyToExistingPaths(t *testing.T) {
 	paths := slices.Concat(
 		slices.Concat(layers...), frontEnds, itemStores, pure, withoutExample, embedded, parts, embedderPackages, promised,
 		[]string{districts, zoneReader, fsmCaller},

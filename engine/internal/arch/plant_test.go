@@ -257,7 +257,7 @@ var bannedPackages = map[string]string{
 }
 
 // A ban on a name that no longer exists finds nothing, so this test also fails after a rename.
-func TestEveryRuleDetectsPlantedViolation(t *testing.T) {
+func TestEveryArchitectureRuleReportsInjectedCodeThatViolatesIt(t *testing.T) {
 	expect := func(place, code string) {
 		t.Helper()
 		if path.Ext(place) != ".go" {
@@ -304,7 +304,7 @@ func TestEveryRuleDetectsPlantedViolation(t *testing.T) {
 	}
 }
 
-func TestAnUndocumentedPackageIsFound(t *testing.T) {
+func TestArchitectureCheckReportsPackageWithoutDocCommentOrExampleOutput(t *testing.T) {
 	const (
 		comment = "// Package planted is documented.\n"
 		silent  = "package planted\nfunc Example() {\n}"

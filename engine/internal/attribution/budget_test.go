@@ -209,7 +209,7 @@ func punctualBreakdown(t *rapid.T, edition int) *attribution.Breakdown {
 	return attribution.Of(h)
 }
 
-func TestMeetingEveryDueDateLeavesNoOverrun(t *testing.T) {
+func TestTimeBreakdownShowsNoOverrunWhenEveryStepMeetsItsDueDate(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		if a := punctualBreakdown(t, journal.RulesEdition); a.Overrun() > 0 {
 			t.Fatalf("got an excess of %v, want none:\n%s", a.Overrun(), strings.Join(describe(a), "\n"))

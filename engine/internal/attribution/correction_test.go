@@ -8,7 +8,7 @@ import (
 )
 
 // The ward adopted the procedure at hour 0.
-func TestTimeBetweenReceiptAndDataEntryIsBacklogOrChargedToFrontDesk(t *testing.T) {
+func TestDataEntryDelayIsChargedToFrontDeskExceptTimeBeforeProcedureWasAdopted(t *testing.T) {
 	t.Run("received before the adoption", func(t *testing.T) {
 		w := newWard(t, licence, wardFile)
 		w.play(`
@@ -223,7 +223,7 @@ func TestDelayInRecordingSuppliedDocumentsIsChargedToFrontDesk(t *testing.T) {
 	})
 }
 
-func TestTheTimeAfterAMistakenEndingBelongsToTheUnitThatEndedTheCase(t *testing.T) {
+func TestTimeBetweenMistakenCaseEndAndReopeningIsChargedToUnitThatEndedCase(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		30 em withdraw

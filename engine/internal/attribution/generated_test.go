@@ -593,7 +593,7 @@ func resultOf(a *attribution.Breakdown) result {
 	return r
 }
 
-func TestBreakdownEqualsMinuteByMinuteCount(t *testing.T) {
+func TestDelayBreakdownOfRandomCaseEqualsMinuteByMinuteReferenceCount(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		g := generate(t)
 		a := attribution.Of(g.history())
@@ -606,7 +606,7 @@ func TestBreakdownEqualsMinuteByMinuteCount(t *testing.T) {
 }
 
 // The examples have fixed seeds, so this test does not depend on luck.
-func TestRandomCaseGeneratorCoversEveryKindOfTimeSpan(t *testing.T) {
+func TestRandomCaseGeneratorProducesEveryListedActionAndDelayCategory(t *testing.T) {
 	testenv.NeedFull(t)
 
 	reached := map[string]int{}

@@ -46,7 +46,7 @@ func TestDelayOfStepsAtOfficeIsChargedToThatOffice(t *testing.T) {
 }
 
 // The first step is allowed 16 hours. It has taken 30, and one more after a return, when the request gets more time.
-func TestExtendingRequestDeadlineKeepsOverrunOfItsRevisitedStep(t *testing.T) {
+func TestExtendingChildRequestDeadlineDoesNotReduceOverrunAlreadyAccruedByItsStep(t *testing.T) {
 	twoSteps := edited(licenceAtRoads, "duty: Assess, within: 24 working hours}",
 		"duty: Assess, within: 16 working hours}, approve: {owner: signer, duty: Approve, within: 8 working hours}")
 	w := newWard(t, twoSteps, wardFile)
@@ -67,7 +67,7 @@ func TestExtendingRequestDeadlineKeepsOverrunOfItsRevisitedStep(t *testing.T) {
 	}
 }
 
-func TestStepsRecalledFromAnotherOfficeAreChargedToRequestingOfficer(t *testing.T) {
+func TestOverrunAfterRecallingRequestFromOtherOfficeIsChargedToRequestingOfficer(t *testing.T) {
 	const recalled = reachesBinh + `
 		14 binh refer
 		15 an assign officer=binh

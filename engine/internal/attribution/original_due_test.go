@@ -109,7 +109,7 @@ func TestEveryMoveOfLegalDueDateIsListedAsPostponement(t *testing.T) {
 	}
 }
 
-func TestCorrectedReceiptKeepsEarliestOriginalDueDate(t *testing.T) {
+func TestCorrectingTimeOfReceiptTwiceKeepsEarliestDueDateAsOriginalDueDate(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play("21 em open")
 	for _, stated := range []string{"5", "15"} {
@@ -133,7 +133,7 @@ func TestDeadlineMetOnlyThroughRetroactiveDayOffIsMarkedUnconfirmed(t *testing.T
 	w.wantOriginalDue("89 unconfirmed, 2 applicant, 8 office")
 }
 
-func TestMigrationToLongerLimitIsPostponement(t *testing.T) {
+func TestMigratingCaseToLongerTimeLimitKeepsOriginalDueDateAndListsPostponement(t *testing.T) {
 	w := originalDueFor89(t)
 	w.publish(edited(pausingLicence, "version: 1", "version: 2", "88 working", "98 working"))
 	w.load(edited(askingProvince, "version: 1", "version: 2"))
@@ -145,7 +145,7 @@ func TestMigrationToLongerLimitIsPostponement(t *testing.T) {
 	w.wantOriginalDue("89 pending, 10 office")
 }
 
-func TestPostponementsLeadFromOriginalToLegalDueDate(t *testing.T) {
+func TestPostponementsOfRandomCaseSumToGapBetweenOriginalAndCurrentDueDate(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		h := generate(t).history()
 		promise := h.OriginalDue()
@@ -167,7 +167,7 @@ func TestPostponementsLeadFromOriginalToLegalDueDate(t *testing.T) {
 	})
 }
 
-func TestDeadlineMetOnlyByRepeatingPublicNoticeAfterVoidIsMarkedUnconfirmed(t *testing.T) {
+func TestOriginalDueDateIsUnconfirmedIfMetOnlyByRepeatingNoticePeriodInReenteredCase(t *testing.T) {
 	w := originalDueFor89(t)
 
 	// Each posting adds 16 hours. The result comes at hour 111, later than the first alone would allow.

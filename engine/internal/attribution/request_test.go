@@ -37,7 +37,7 @@ func TestDelayChargesOfLateChildRequestAppearInParentCaseBreakdown(t *testing.T)
 	}
 }
 
-func TestParentCaseCountsRequestDelayOnlyUntilItStopsWaiting(t *testing.T) {
+func TestParentCaseChargesLateConsultedOfficeOnlyUntilParentProceedsWithoutAnswer(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(consults + `
 		45 binh proceed
@@ -55,7 +55,7 @@ func TestParentCaseCountsRequestDelayOnlyUntilItStopsWaiting(t *testing.T) {
 	}
 }
 
-func TestWaitingAgainForSameRequestKeepsDelayFromFirstWait(t *testing.T) {
+func TestConsultedOfficesDelayAddsUpWhenParentCaseWaitsTwiceForSameRequest(t *testing.T) {
 	const again = `
 		86 binh proceed
 		87 chair back reason
@@ -185,7 +185,7 @@ func TestRequestInAnotherDistrictIsCountedByThatDistrictsCalendar(t *testing.T) 
 }
 
 // The province declines the request at hour 14. The desk keeps it for the office, which has its 24 hours all the same.
-func TestTheWaitForAnOfficeThatDeclinedIsThatOfficesTime(t *testing.T) {
+func TestOverdueWaitIsChargedToConsultedOfficeEvenIfItsDistrictDeclinedRequest(t *testing.T) {
 	w := newWard(t, licence, province, askingProvince)
 	w.play(consults + `
 		50`)
@@ -220,7 +220,7 @@ func TestExcusingChildRequestsDelayFromParentCaseIsRefused(t *testing.T) {
 const asksWorks = reachesBinh + `
 	10 binh request.ask request=works reason`
 
-func TestChosenOfficeIsChargedOnlyAfterItsDueDate(t *testing.T) {
+func TestAdHocConsultationTimeIsChargedToAskerUntilItsDueDateThenToConsultedOffice(t *testing.T) {
 	for _, c := range []struct{ name, story, want string }{
 		{"is the asker's until its date", asksWorks + `
 			50 hai agree in=works`, `
@@ -273,7 +273,7 @@ func TestChosenOfficeIsChargedOnlyAfterItsDueDate(t *testing.T) {
 	}
 }
 
-func TestLateAdHocRequestIsCountedOnItsOwnDueDate(t *testing.T) {
+func TestLateAdHocConsultationIsReportedUnderDateOnWhichItWasDue(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(asksWorks + "\n60")
 	if got := attribution.Of(w.history()).Requests[0].Breakdown.CountsOn().String(); got != "2026-03-10" {
@@ -294,7 +294,7 @@ func TestSuccessorOfConsultedUnitCanWithdrawItsObjection(t *testing.T) {
 }
 
 // Roads was due at hour 38. At hour 50 it gets until the close of that day, which is hour 56.
-func TestExtensionKeepsOverrunOfOfficeThatWasLate(t *testing.T) {
+func TestExtendingOverdueOpinionRequestKeepsDelayAlreadyChargedToConsultedOfficer(t *testing.T) {
 	for answered, want := range map[string]string{
 		"54": `
 			asked 36/24: minh 12

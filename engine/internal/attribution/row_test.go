@@ -13,7 +13,7 @@ func leave(officer string, firstDay, lastDay int, more string) string {
 	return fmt.Sprintf(format, officer, firstDay, lastDay, more)
 }
 
-func TestOfficersLeaveIsChargedToUnitOnlyFromWhenItWasRecorded(t *testing.T) {
+func TestBackdatedLeaveShiftsDelayFromOfficerToUnitOnlyFromTimeItWasRecorded(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		42`)
@@ -86,7 +86,7 @@ func TestOverrunIsChargedFirstToOfficerWhoHeldCaseBeforePassingItOn(t *testing.T
 }
 
 // Binh holds the case for 28, 20 and 20 hours of 32. After his release, Cuc takes 6 more.
-func TestOfficersOverrunIsAssignedToTheirLatestVisitsToStep(t *testing.T) {
+func TestOverrunOfRepeatedStepIsAttributedToOfficersMostRecentTurnsFirst(t *testing.T) {
 	for ending, want := range map[string]string{"72": "0\n16\n20", "72 binh release\n78 cuc submit": "2\n20\n20"} {
 		w := newWard(t, licence, wardFile)
 		w.play(reachesBinh + "\n32 binh submit\n32 chair back reason\n52 binh submit\n52 chair back reason\n" + ending)
@@ -101,7 +101,7 @@ func TestOfficersOverrunIsAssignedToTheirLatestVisitsToStep(t *testing.T) {
 	}
 }
 
-func TestExtensionAddsToTimeBudget(t *testing.T) {
+func TestDeadlineExtensionIncreasesTimeAllowedForCurrentStep(t *testing.T) {
 	w := newWard(t, licence, wardFile)
 	w.play(reachesBinh + `
 		30 binh prolong reason
@@ -180,7 +180,7 @@ func TestStepsLimitedOnlyByCaseDeadlineShareOneBreakdownRow(t *testing.T) {
 }
 
 // The published times are twice what the total has room for, so the expert is told that the step has 32 hours.
-func TestAStepIsAllowedAtLeastItsPublishedTime(t *testing.T) {
+func TestStepOverrunCountsFromPublishedTimeLimitEvenIfCaseDeadlineAllowsLess(t *testing.T) {
 	w := newWard(t, edited(licence, "within: 32 working hours", "within: 64 of 176 working hours"), wardFile)
 	w.play(reachesBinh + `
 		70`)
@@ -232,7 +232,7 @@ func TestOverrunOfWaitForOutsideBodyIsChargedToThatBody(t *testing.T) {
 }
 
 // The case is due at 17:00, and hour 88 begins on the next morning.
-func TestCaseLateByZeroWorkingHoursIsBlamedOnOneParty(t *testing.T) {
+func TestCaseLateByZeroWorkingHoursIsBlamedEntirelyOnOfficerHoldingIt(t *testing.T) {
 	w := newWard(t, edited(licence, "within: 32 working hours", "within: rest of the total"), wardFile)
 	w.play(reachesBinh + `
 		88`)
@@ -242,7 +242,7 @@ func TestCaseLateByZeroWorkingHoursIsBlamedOnOneParty(t *testing.T) {
 		late 0: binh 0 (100%)`)
 }
 
-func TestRulingsExcuseOrReassignOverrun(t *testing.T) {
+func TestManagersRulingOnPeriodExcusesItsOverrunOrChargesItToAnotherUnit(t *testing.T) {
 	// Without a ruling, Binh is charged 28 hours of the overrun, and Land 30.
 	const story = reachesBinh + `
 		64 an assign officer=cuc

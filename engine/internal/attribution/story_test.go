@@ -8,7 +8,7 @@ const reachesBinh = `
 	4 em pass unit=land
 	4 binh claim`
 
-func TestALateCaseIsSharedByThoseWhoCausedIt(t *testing.T) {
+func TestBlameForLateCaseIsSplitAmongOfficersAndUnitsInProportionToTheirOverruns(t *testing.T) {
 	for _, c := range []struct{ name, story, want string }{
 		{"two are slow", reachesBinh + `
 			74 binh submit
@@ -104,7 +104,7 @@ func TestALateCaseIsSharedByThoseWhoCausedIt(t *testing.T) {
 	}
 }
 
-func TestStepLimitsExceedingTotalAreChargedToProcedure(t *testing.T) {
+func TestDelayIsChargedToProcedureIfStepTimeLimitsSumToMoreThanCaseTimeLimit(t *testing.T) {
 	w := newWard(t, edited(licence, "88 working hours", "81 working hours"), wardFile)
 	w.play(`
 		0 em open

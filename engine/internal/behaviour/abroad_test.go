@@ -237,7 +237,7 @@ func TestEnglishWardSeesNoVietnameseText(t *testing.T) {
 }
 
 // Half past midnight in summer is still the day before in UTC.
-func TestLocalDatesFollowSummerTime(t *testing.T) {
+func TestCaseDatesFiltersAndScheduledChangesUseLocalDaylightSavingTime(t *testing.T) {
 	t.Parallel()
 	b, ctx := newBorough(t, englishBorough), t.Context()
 	r := b.open("P1", "2026-06-09T00:30")

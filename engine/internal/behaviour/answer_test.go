@@ -20,7 +20,7 @@ import (
 
 // An officer who may answer a finding is offered the answer as an option, with a complete form. Other officers see the
 // finding once it is answered, or after three working days.
-func TestFindingIsOfferedToOfficersWhoMayAnswerIt(t *testing.T) {
+func TestOptionToExplainDelayFindingIsOfferedOnlyToResponsibleOfficers(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, engine.Remind, "an", Monday) // two working days without action then make the case idle
@@ -105,7 +105,7 @@ func TestFindingIsOfferedToOfficersWhoMayAnswerIt(t *testing.T) {
 	}
 }
 
-func TestAnUnansweredFindingIsShownAfterThreeWorkingDays(t *testing.T) {
+func TestReportMarksUnansweredDelayFindingReadyToShowAfterThreeWorkingDays(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))
@@ -119,7 +119,7 @@ func TestAnUnansweredFindingIsShownAfterThreeWorkingDays(t *testing.T) {
 
 // One delay gives one finding group, which needs only one answer. A later finding, or one about somebody else, needs a
 // new answer.
-func TestOneDelayIsOneFindingGroupWithOneAnswer(t *testing.T) {
+func TestFindingsAboutSameDelayAreGroupedAndNeedOnlyOneExplanation(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, engine.Remind, "an", Monday) // two working days without action then make the case idle

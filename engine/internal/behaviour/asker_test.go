@@ -153,7 +153,7 @@ func (a *asking) mustRefuse(code casefile.Code, district, id string, cmd engine.
 	}
 }
 
-func TestAskerCannotActOnOwnOpinionRequest(t *testing.T) {
+func TestOfficerWhoRequestedOpinionCannotAnswerClaimOrForwardThatRequest(t *testing.T) {
 	a := newAsking(t, askingWard)
 	request := a.ask("an")
 	for _, cmd := range []engine.Command{
@@ -209,7 +209,7 @@ func TestAutomaticOpinionRequestRecordsLastActingOfficerAsRequester(t *testing.T
 	a.CheckAudit()
 }
 
-func TestAnAskerCannotGetRidOfAnObjection(t *testing.T) {
+func TestOfficerWhoRequestedOpinionCannotUndoObjectionByReopeningOrAnsweringNewRequest(t *testing.T) {
 	a := newAsking(t, askingWard)
 	first := a.ask("an")
 	Must(t, a.do("ward", first, engine.Command{Event: "object", Actor: "dung"}))

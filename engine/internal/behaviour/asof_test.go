@@ -25,7 +25,7 @@ func init() { testenv.FixProperties(5) }
 
 // Two cities run the same scenario. One is swept (its due timers are fired) all the time, and the other hardly ever.
 // When queried later as of any past time, both must report the state that the first city had at that time.
-func TestAsOfQueryReturnsPastStateHoweverOftenSwept(t *testing.T) {
+func TestAsOfQueryReturnsSamePastStateWhetherTimersWereProcessedPromptlyOrLate(t *testing.T) {
 	t.Parallel()
 	transitions := []string{"pass", "consult", "more", "sign", "back", "give", "withdraw", "claim", "release", "agree", "object"}
 	rapid.Check(t, func(r *rapid.T) {
@@ -173,7 +173,7 @@ func (f readOnlyStore) Lease(context.Context, string, uuid.UUID, time.Duration) 
 func (f readOnlyStore) Advance(context.Context, time.Time) error { return f.write("an instant") }
 
 // TestQueriesWriteNothing checks that no query method writes. This test also checks the results.
-func TestQueriesAnswerCorrectlyWithoutWriting(t *testing.T) {
+func TestQueriesShowEffectsOfUnprocessedTimeoutsWithoutWritingToDatabase(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("a").Case
 	c.MustDo(id, "consult", "an", Monday.Add(time.Minute))
@@ -249,7 +249,7 @@ func TestConcurrentQueriesDoNotChangeCommandOutcomes(t *testing.T) {
 	asked.CheckAudit()
 }
 
-func TestTimerStoppedWhilePausedHasValidDueDateCalculation(t *testing.T) {
+func TestCaseWithdrawnWhileTimerIsPausedStillShowsValidDueDateCalculation(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, "consult", "an", Monday.Add(time.Hour))

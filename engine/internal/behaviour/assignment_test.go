@@ -93,7 +93,7 @@ func TestCaseIsAssignedToLeastLoadedOfficer(t *testing.T) {
 	}
 }
 
-func TestAnAutomaticAssignmentDoesNotLockTheCase(t *testing.T) {
+func TestColleagueCanTakeOverAutomaticallyAssignedCase(t *testing.T) {
 	c := newAssigningCity(t)
 	id := c.open(deskOpening(""), "an")
 	if assignee := c.CaseOf("ward", id).Assignee; !assignee.AutoAssigned || assignee.Returned {
@@ -120,7 +120,7 @@ func TestAnAutomaticAssignmentDoesNotLockTheCase(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestOpeningForwardAndTransitionAssignOfficerAutomatically(t *testing.T) {
+func TestOfficerIsAutoAssignedWhenCaseIsOpenedForwardedOrMovedToNextStep(t *testing.T) {
 	c := newAssigningCity(t)
 
 	named := deskOpening("")
@@ -148,7 +148,7 @@ func TestOpeningForwardAndTransitionAssignOfficerAutomatically(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAutomaticTransitionLeavesCaseWithUnit(t *testing.T) {
+func TestTimeoutTransitionAssignsCaseToUnitWithoutChoosingOfficer(t *testing.T) {
 	c := newAssigningCity(t)
 	first := c.open(deskOpening(""), "an")
 	Must(t, c.RunOnce(t.Context()))
@@ -163,7 +163,7 @@ func TestAutomaticTransitionLeavesCaseWithUnit(t *testing.T) {
 	}
 }
 
-func TestAConfidentialCaseIsNeitherAssignedNorCounted(t *testing.T) {
+func TestConfidentialCaseIsNotAutoAssignedAndDoesNotCountTowardsOfficersWorkload(t *testing.T) {
 	c := newAssigningCity(t)
 	secret := deskOpening("")
 	secret.Procedure = "secret"

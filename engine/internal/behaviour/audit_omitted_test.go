@@ -56,7 +56,7 @@ func TestAuditWithDamagedCasesStillReportsOnIntactCases(t *testing.T) {
 }
 
 // The police are audited before the ward, whose two cases are sound.
-func TestAFailedAuditReportsOnTheOtherDistricts(t *testing.T) {
+func TestAuditStillReportsOnOtherDistrictsAfterFindingCorruptJournalInOne(t *testing.T) {
 	c := newDamageCity(t, "")
 	c.Open("")
 	_, request := c.Consult(Monday.Add(time.Hour))

@@ -130,7 +130,7 @@ func TestAuditListsChildThatPostponedItsOwnDueDate(t *testing.T) {
 	}
 }
 
-func TestLoopWithoutAPartyNeverCountsAsBuckPassing(t *testing.T) {
+func TestQuickTransferOfCaseThereAndBackIsNotCountedAsBuckPassing(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		second := k.transfer("east", k.open("east", k.upload("plan")), "west")
 		time.Sleep(time.Minute)
@@ -155,7 +155,7 @@ func TestLoopWithoutAPartyNeverCountsAsBuckPassing(t *testing.T) {
 	})
 }
 
-func TestTheAuditCountsBuckPassingForTheSenderOnly(t *testing.T) {
+func TestAuditCountsSlowCaseTransferAsBuckPassingOnlyForSendingDistrict(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", k.upload("plan"))
 		time.Sleep(3 * 24 * time.Hour)

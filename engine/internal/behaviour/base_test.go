@@ -13,7 +13,7 @@ import (
 
 // Two stores with the same case stand for a database before and after a restore: they reach the same sequence numbers
 // by different entries.
-func TestETagFromLostHistoryIsRefused(t *testing.T) {
+func TestCommandWithETagOfEntryLostInDatabaseRestoreGetsConflict(t *testing.T) {
 	lost, c := VirtualCity(t), VirtualCity(t)
 	id := lost.Open("same").Case
 	c.Open("same")
@@ -33,7 +33,7 @@ func TestETagFromLostHistoryIsRefused(t *testing.T) {
 	Must(t, ErrOf(c.Do(t.Context(), id, engine.Command{Event: engine.Release, Actor: "an", IfMatch: c.ETagAt(id, 2)})))
 }
 
-func TestEveryResponseHasSameETag(t *testing.T) {
+func TestCaseHasSameETagInDetailListOptionsAndCommandResult(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	opened := c.Open("first")
 	base := c.CaseOf("ward", opened.Case).ETag
@@ -54,7 +54,7 @@ func TestEveryResponseHasSameETag(t *testing.T) {
 	}
 }
 
-func TestETagMayNameEntryThatIsDueButNotStored(t *testing.T) {
+func TestCommandAcceptsETagOfTimerEntryThatIsDueButNotYetStored(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	id := c.Open("").Case
 	Must(t, c.Store.Advance(ctx, Monday.AddDate(0, 0, 2)))

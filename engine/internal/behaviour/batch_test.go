@@ -43,7 +43,7 @@ func wantNotes(c *City, b engine.Batch, want ...int) {
 	}
 }
 
-func TestARefusalStopsNoOtherCaseOfABatch(t *testing.T) {
+func TestCommandBatchContinuesWithRemainingCasesAfterOneIsRefused(t *testing.T) {
 	c := VirtualCity(t)
 	b := noteBatch(c)
 	b.Command = engine.Command{Event: "pass"}
@@ -100,7 +100,7 @@ func TestRepeatedCommandBatchIsNotExecutedTwice(t *testing.T) {
 	wantNotes(c, b, 2, 2, 2)
 }
 
-func TestInvalidBatchSendsNothing(t *testing.T) {
+func TestInvalidCommandBatchIsRejectedWithoutChangingAnyCase(t *testing.T) {
 	c := VirtualCity(t)
 	good := noteBatch(c)
 	number := c.CaseOf("ward", good.Cases[0].Ref).Number
@@ -133,7 +133,7 @@ func TestCommandBatchTreatsConfidentialCaseAsNotFoundForOutsider(t *testing.T) {
 	}
 }
 
-func TestAnInterruptedBatchCanBeRepeated(t *testing.T) {
+func TestRetryingInterruptedCommandBatchAppliesCommandOnceToEachCase(t *testing.T) {
 	for _, how := range []string{"the context ends", "the store fails"} {
 		t.Run(how, func(t *testing.T) {
 			faulty := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))

@@ -104,7 +104,7 @@ func TestTimelineShowsSameRequestHoursAsBreakdown(t *testing.T) {
 	}
 }
 
-func TestReceivingDeskAndApplicantGetNoBreakdown(t *testing.T) {
+func TestDelayBreakdownIsHiddenFromApplicantAndOtherDistrictsReceivingDesk(t *testing.T) {
 	d, id := askSlowBrigade(t)
 
 	atDesk, err := d.AsOfficer("near", "an").Case(t.Context(), id)

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
+func TestBuiltinCommandsOmittedFromConfigAreRefusedExceptRetriesOfAcceptedOnes(t *testing.T) {
 	ctx, s, files := t.Context(), memory.New(memory.Config{Virtual: true}), release(1, ownBorough)
 	licence := files["rules/licence.yaml"]
 	transitions := "transitions: {send_reminder: {title: Write to the applicant}, refer: {title: Refer, to: sign}, "
@@ -74,7 +74,7 @@ func TestBuiltinsCanBeSwitchedOff(t *testing.T) {
 	}
 }
 
-func TestBuiltinsAreOffByDefault(t *testing.T) {
+func TestBuiltinCommandIsRefusedAsDisabledByDefault(t *testing.T) {
 	ctx := t.Context()
 	eng, err := engine.Open(ctx, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Files: release(1, ownBorough)})
 	Must(t, err)

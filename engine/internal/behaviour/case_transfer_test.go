@@ -225,7 +225,7 @@ func TestDelayBeforeCaseTransferIsCountedOnlyAgainstSendingDistrict(t *testing.T
 	})
 }
 
-func TestAnObjectionIsStillShownAfterATransfer(t *testing.T) {
+func TestTransferredCaseShowsObjectionRaisedInSendingDistrict(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		adoptIn(k.City, "east", strings.NewReplacer(
 			"version: 1", "version: 2",
@@ -375,7 +375,7 @@ func TestAuditChecksCaseChainAgainstOtherDistrict(t *testing.T) {
 	})
 }
 
-func TestCaseChainRecordsWhichRefilingBroughtNewFile(t *testing.T) {
+func TestEarlierCaseListMarksOnlyRefilingWithChangedDocumentAsRenewed(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		var id string
 		for _, plan := range []string{"first", "first", "second"} {
@@ -391,7 +391,7 @@ func TestCaseChainRecordsWhichRefilingBroughtNewFile(t *testing.T) {
 	})
 }
 
-func TestAnApplicantFollowsATransferredCase(t *testing.T) {
+func TestApplicantsOriginalReceiptAndLoginShowCaseAfterTransferToAnotherDistrict(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		ctx := t.Context()
 		portal := &view.Service{Name: "portal", Province: "north", ForApplicants: true}
@@ -479,7 +479,7 @@ func TestTransferredCaseKeepsProcedureVersionIfReceiverHasNewerOne(t *testing.T)
 
 // An earlier time of receipt would charge the ward west with time spent in east, and could select another version of
 // the procedure.
-func TestATransferredCaseCannotBeReceivedBeforeItsArrival(t *testing.T) {
+func TestTimeOfReceiptOfTransferredCaseCannotBeCorrectedToBeforeTransfer(t *testing.T) {
 	withKiosks(t, func(t *testing.T, k kiosks) {
 		first := k.open("east", k.upload("plan"))
 		time.Sleep(time.Hour)

@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestJournalRecordsChannelOfCommand(t *testing.T) {
+func TestJournalRecordsAuthenticationChannelThroughWhichCommandWasFirstSent(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	cmd := engine.Command{ID: "1", Event: "pass", At: Monday.Add(time.Hour)}

@@ -67,7 +67,7 @@ func openedAndJoined(t *testing.T, s store.Store) {
 	c.CheckAudit()
 }
 
-func TestAChildInheritsPersonalValues(t *testing.T) {
+func TestChildCaseInheritsParentsPersonalDataButJournalsOnlyItsHash(t *testing.T) {
 	c := VirtualCity(t)
 	_, child := c.Consult(Monday.Add(time.Hour))
 	id := c.Entries("police", child)[0]
@@ -81,7 +81,7 @@ func TestAChildInheritsPersonalValues(t *testing.T) {
 	}
 }
 
-func TestCommandOnParentIsOrderedAfterEarlierChildActions(t *testing.T) {
+func TestCommandOnParentCaseFirstAppliesPendingTimeoutOfChildCase(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
 	// Silence counts after two working days, and no sweep has run. The head signs on Friday.
@@ -95,7 +95,7 @@ func TestCommandOnParentIsOrderedAfterEarlierChildActions(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestEndedParentNotifiesItsChildren(t *testing.T) {
+func TestWithdrawingParentCaseNotifiesAndStopsItsChildCase(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
 	c.MustDo(parent, "withdraw", "applicant", Monday.Add(2*time.Hour))
@@ -240,7 +240,7 @@ func TestCorrectionReachesChildBeforeNoticeOfParentsEnd(t *testing.T) {
 
 // An erasure that is queued behind an undeliverable message is carried out again in every pass. RunOnce must not count
 // that as progress.
-func TestErasureBehindStuckMessageDoesNotCauseEndlessLoop(t *testing.T) {
+func TestBackgroundPassTerminatesIfErasureIsQueuedBehindUndeliverableMessage(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
 	expect(c, "", parent, because(engine.Correct, "an", time.Time{}, "name", "Trần Thị C"))

@@ -125,7 +125,7 @@ func TestChildOpeningWaitsForVersionCompatibleWithParent(t *testing.T) {
 }
 
 // Reopening the parent sends two notices to the child: that it is needed again, and that it is suspended again.
-func TestADeferredChildOfAReopenedCaseIsSuspendedWithIt(t *testing.T) {
+func TestChildCaseOpenedLateIsSuspendedIfItsReopenedParentIsSuspended(t *testing.T) {
 	c := newRenamingCity(t)
 	const halt = "      halt: {title: Halt, needs: [reason], suspends: 20 days}\n"
 	c.texts["permit"] = Replaced(c.texts["permit"], "      answered:", halt+"      answered:")

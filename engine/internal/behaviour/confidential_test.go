@@ -51,7 +51,7 @@ func newConfidential(t *testing.T, withCases bool) *probed {
 
 var anyReason = map[string]any{engine.KeyReason: "because"}
 
-func TestConfidentialCaseIsHiddenFromNonReaders(t *testing.T) {
+func TestConfidentialCaseAppearsNonexistentToOfficersWithoutAccess(t *testing.T) {
 	t.Parallel()
 	outsiders := []string{"binh", "son", "lan", "hoa"}
 	if !testenv.Full {
@@ -144,7 +144,7 @@ func TestExcludedOfficerCannotTakePartInConfidentialCase(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAdministratorIsNotShownWhichConfidentialCaseMoved(t *testing.T) {
+func TestConfigLoadResultOmitsConfidentialCaseUnassignedByStaffChange(t *testing.T) {
 	p := newConfidential(t, true)
 	p.MustDo(p.id, "pass", "an", probeTime)
 	p.MustDo(p.id, engine.Claim, "chi", probeTime)
@@ -158,7 +158,7 @@ func TestAdministratorIsNotShownWhichConfidentialCaseMoved(t *testing.T) {
 }
 
 // The command line calls the engine as the operator, and names the officer in each command.
-func TestOperatorHasNamedOfficersAccessToConfidentialCase(t *testing.T) {
+func TestOperatorActingAsOfficerReachesConfidentialCaseOnlyIfThatOfficerHasAccess(t *testing.T) {
 	t.Parallel()
 	p := newConfidential(t, true)
 	for officer, want := range map[string]error{"an": nil, "binh": errs.ErrNotFound} {
@@ -241,7 +241,7 @@ func TestAuditorCanAdmitReaderToConfidentialCaseWithNoneLeft(t *testing.T) {
 	}
 }
 
-func TestConfidentialCaseWithNoAuthorisedAssigneeIsListedForEarlierReader(t *testing.T) {
+func TestConfidentialCaseNoAssigneeMayReadAppearsInWorkListOfEarlierOfficer(t *testing.T) {
 	ctx, c := t.Context(), CityRunning(t, ConfidentialPermit)
 	id, an := c.Open("").Case, c.AsOfficer("ward", "an")
 	c.MustDo(id, "pass", "an", Monday.Add(time.Hour))
@@ -330,7 +330,7 @@ var isLogPosition = regexp.MustCompile(`^document\S*\.(Positions?|UpTo|Fingerpri
 
 // The outsiders are the excluded officer, the chairman above him, the administrator, an officer who joined later, and a
 // substitute.
-func TestOutsidersSeeTheSameWithAndWithoutConfidentialCases(t *testing.T) {
+func TestUnauthorisedOfficersGetSameResponsesWhetherOrNotConfidentialCasesExist(t *testing.T) {
 	t.Parallel()
 	outsiders := []string{"binh", "son", "gam", "moi", "hoa"}
 	if !testenv.Full {
@@ -349,7 +349,7 @@ func TestOutsidersSeeTheSameWithAndWithoutConfidentialCases(t *testing.T) {
 	}
 }
 
-func TestSharedTotalsExcludeConfidentialCasesForEveryCaller(t *testing.T) {
+func TestDistrictReportsAndMetricsExcludeConfidentialCasesEvenForAuthorisedCallers(t *testing.T) {
 	t.Parallel()
 	with, without, secrets := newPair(t)
 	clients := func(p *probed) map[string]*engine.Client {
@@ -389,7 +389,7 @@ func TestSharedTotalsExcludeConfidentialCasesForEveryCaller(t *testing.T) {
 	with.CheckAudit()
 }
 
-func TestConfidentialCasesHaveTheirOwnNumbers(t *testing.T) {
+func TestConfidentialCasesAreNumberedInSeparateSequenceFromOrdinaryCases(t *testing.T) {
 	t.Parallel()
 	p, without, secrets := newPair(t)
 	if p.number != "ward-260302-0001" || secrets[1] != "ward-260302M-0001" || secrets[3] != "ward-260302M-0002" {

@@ -187,7 +187,7 @@ func TestExpiryEventsDistinguishStepDeadlineFromCaseDeadline(t *testing.T) {
 	}
 }
 
-func TestChildCaseExpiriesCountAsLateStepsNotMissedResults(t *testing.T) {
+func TestChildCaseTimeoutsCountAsLateStepsNotAsMissedCaseDeadline(t *testing.T) {
 	c := VirtualCity(t)
 	_, child := c.Consult(Monday)
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 2, 0)))
@@ -266,7 +266,7 @@ func TestACaseCostsAsManyStoreCallsWith168WardsAsWith3(t *testing.T) {
 }
 
 // Twenty working days end on Wednesday 1 July if they count from 3 June, and on Monday 29 June from 1 June.
-func TestBackdatedOpeningNeedsConfirmationAndWorksWithBuiltinsDisabled(t *testing.T) {
+func TestBackdatedTimeOfReceiptMovesDueDateOnceConfirmedEvenWithBuiltinCommandsOff(t *testing.T) {
 	c := openCouncils(t, engine.Config{Builtins: []string{}}, "ash")
 	c.advanceTo(time.June, 3)
 	letter := requestFor("A", "Potholes")
@@ -292,7 +292,7 @@ func TestBackdatedOpeningNeedsConfirmationAndWorksWithBuiltinsDisabled(t *testin
 	c.CheckAudit()
 }
 
-func TestAllCasesReadsEveryPageWhileTheLoopSendsCommands(t *testing.T) {
+func TestAllCasesIteratorSkipsNoOpenCaseWhenCallerClosesCasesWhileIterating(t *testing.T) {
 	c := openCouncils(t, engine.Config{}, "ash")
 	want := []string{"A", "B", "C", "D", "E"}
 	for i, key := range want {
@@ -382,7 +382,7 @@ func TestDistrictsFromFilesWaitsForASlowStore(t *testing.T) {
 	})
 }
 
-func TestDistrictsFromFilesOmitsADistrictThatIsDown(t *testing.T) {
+func TestDistrictsFromFilesListsRemainingDistrictsIfOneIsUnreachable(t *testing.T) {
 	c, faulty := openFaultyCouncils(t)
 	faulty.Inject(storetest.Fault{District: "birch"})
 

@@ -66,7 +66,7 @@ func replaceLicence(c *City, id string, at time.Time) string {
 	return opened.Case
 }
 
-func TestAnApplicationThatIsEnteredAgainCountsOnce(t *testing.T) {
+func TestVoidedAndReenteredApplicationCountsOnceInMonthlyStatistics(t *testing.T) {
 	c := licenceCity(t)
 	id := newLicence(c)
 	voidLicence(c, id, march(2, 10))
@@ -81,7 +81,7 @@ func TestAnApplicationThatIsEnteredAgainCountsOnce(t *testing.T) {
 	}
 }
 
-func TestVoidedLateCaseIsCountedUntilReplaced(t *testing.T) {
+func TestVoidedLateCaseCountsAsOneLateCaseBeforeAndAfterItIsReplaced(t *testing.T) {
 	c := licenceCity(t)
 	id := newLicence(c)
 	voidLicence(c, id, march(10, 9))

@@ -83,7 +83,7 @@ func (c *nation) count(work func()) map[string]int {
 	return calls
 }
 
-func TestFirstRequestCostIsIndependentOfWardCount(t *testing.T) {
+func TestDatabaseCostOfFirstRequestAfterStartupIsIndependentOfDistrictCount(t *testing.T) {
 	ctx := t.Context()
 	clerk := func(n *City) *engine.Client { return n.AsOfficer("ward-0", "an").InDistrict("") }
 	administrator := func(n *City) *engine.Client { return n.AsOfficer("ward-0", "chi").InDistrict("") }
@@ -166,7 +166,7 @@ func TestLoadingWardQueriesNoOtherWard(t *testing.T) {
 	}
 }
 
-func TestMissingOrStaleMetadataChangesNoResponse(t *testing.T) {
+func TestDistrictListsAndLoginLookupStayCorrectIfDistrictMetadataIsStaleOrMissing(t *testing.T) {
 	c, ctx := newNation(t, 20), t.Context()
 	Must(t, ErrOf(c.newNode(nil).InDistrict("ward-2").OpenCase(ctx, PermitOpening(""))))
 	old, err := c.Item(ctx, kv.Metadata.Kind(), "ward-2", "")
@@ -207,7 +207,7 @@ func TestMissingOrStaleMetadataChangesNoResponse(t *testing.T) {
 	}
 }
 
-func TestAnAuditFindsAlteredMetadata(t *testing.T) {
+func TestAuditDetectsDistrictMetadataThatDiffersFromConfigLog(t *testing.T) {
 	c, ctx := newNation(t, 2), t.Context()
 	value, err := c.Item(ctx, kv.Metadata.Kind(), "ward-1", "")
 	Must(t, err)

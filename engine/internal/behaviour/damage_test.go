@@ -333,7 +333,7 @@ func (c *damageCity) lose(id string, tables ...string) {
 }
 
 // Only the row has the number, so the case is counted but not named.
-func TestACaseThatHasLostItsRowIsDamaged(t *testing.T) {
+func TestCaseWithMissingDatabaseRowIsReportedAsDamagedAndRaisesAlert(t *testing.T) {
 	for _, isSummarised := range []bool{false, true} {
 		t.Run(fmt.Sprintf("summarised=%v", isSummarised), func(t *testing.T) {
 			c := newDamageCity(t, "")
@@ -357,7 +357,7 @@ func TestACaseThatHasLostItsRowIsDamaged(t *testing.T) {
 	}
 }
 
-func TestACaseOfWhichOnlyTheSummaryIsLeftIsDamaged(t *testing.T) {
+func TestCaseWithSummaryButNoRowOrJournalIsReportedAsDamagedAndRaisesAlert(t *testing.T) {
 	ctx := t.Context()
 	c := newDamageCity(t, "")
 	broken := c.Open("")

@@ -207,7 +207,7 @@ func TestDistrictStillListsRoleOfReplacedOrWithdrawnProcedureVersion(t *testing.
 	})
 }
 
-func TestDeploymentKeepsManualVersionWithdrawal(t *testing.T) {
+func TestDeploymentDoesNotReadoptManuallyWithdrawnProcedureVersion(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 2), 2, "")
 		Must(d.T, d.adopt(admin.Adoption{Procedure: "licence", Version: 2, Withdraw: true}))
@@ -236,7 +236,7 @@ func TestDeploymentRefusesAdoptingVersionThatWouldNeverApply(t *testing.T) {
 	})
 }
 
-func TestDeploymentWaitsForTheLegalDate(t *testing.T) {
+func TestDeployedProcedureVersionAppliesOnlyFromItsLegalEffectiveDate(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		d.start(d.files(2, 2, "[An act]", `[An act], from: "2026-12-01"`), 1, "takes effect later")
 		// An export must keep the version that is to come.
@@ -271,7 +271,7 @@ func TestDeploymentOverridesProcedureVersionItScheduledEarlierAndWarns(t *testin
 	})
 }
 
-func TestDeploymentKeepsAScheduledRepeal(t *testing.T) {
+func TestDeployingNewVersionDoesNotCancelScheduledWithdrawalOfProcedure(t *testing.T) {
 	forEachKeeper(t, func(d *deployment) {
 		Must(d.T, d.adopt(admin.Adoption{Procedure: "licence", Withdraw: true, On: April}))
 		d.start(d.files(2, 2), 2, "will still be withdrawn on 01/04/2026")
@@ -409,7 +409,7 @@ func TestDeploymentCannotExtendCalendarBeyondItsScheduledReplacement(t *testing.
 }
 
 // The licence stands for a shipped procedure, which gets a version with another role when the library is upgraded.
-func TestDeploymentStartsAfterAShippedProcedureHasChanged(t *testing.T) {
+func TestEngineStartsAndKeepsAdoptedVersionAfterLibraryUpgradesBundledProcedure(t *testing.T) {
 	for _, keeper := range []string{"borough", "county"} {
 		d := &deployment{T: t, store: memory.New(memory.Config{Virtual: true}), keeper: keeper}
 		releases := []fstest.MapFS{d.files(1, 1), d.files(1, 2, withChecker...), d.files(2, 2, withChecker...)}

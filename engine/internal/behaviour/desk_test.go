@@ -127,7 +127,7 @@ func TestOfficerFilterIgnoresOfficerWithSameIDInAnotherDistrict(t *testing.T) {
 	}
 }
 
-func TestReceivingDeskOnlyServesTheApplicant(t *testing.T) {
+func TestDeskReceivingCaseForOtherDistrictMayHandOverResultButNotProcessCase(t *testing.T) {
 	d := newTwoWards(t)
 	id := d.receive("near", "Minh").Case
 	desk := d.AsOfficer("near", "binh")
@@ -166,7 +166,7 @@ func TestReceivingDeskOnlyServesTheApplicant(t *testing.T) {
 	testcity.Must(t, err)
 }
 
-func TestDeskCannotMakeRestrictedOpeningsForAnotherDistrict(t *testing.T) {
+func TestCrossDistrictOpeningIsRefusedIfConfidentialKeyedBackdatedOrForColleague(t *testing.T) {
 	d := newTwoWards(t)
 	for name, change := range map[string]func(*engine.Opening){
 		"confidential":     func(o *engine.Opening) { o.Procedure = "secret" },

@@ -57,7 +57,7 @@ func (c draftedCase) filesHaveMarker() bool {
 	return false
 }
 
-func TestDraftsAreReplacedAndDeletedDuringALongQuery(t *testing.T) {
+func TestDraftCanBeReplacedAndDeletedWhileSQLiteReadTransactionIsOpen(t *testing.T) {
 	c := newDraftedCase(t)
 	other, err := sql.Open("sqlite", c.path)
 	Must(t, err)

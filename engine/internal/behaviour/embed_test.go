@@ -65,7 +65,7 @@ func TestCancelledCallReturnsContextCanceled(t *testing.T) {
 	}
 }
 
-func TestRefusalsCarryStructuredArguments(t *testing.T) {
+func TestRefusedCommandErrorCarriesMachineReadableCodeAndArguments(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, "pass", "an", Monday)

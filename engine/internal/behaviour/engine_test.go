@@ -22,7 +22,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestACaseRunsToItsEnd(t *testing.T) {
+func TestSignedCaseEndsAsLapsedWhenTimeToCollectResultRunsOut(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	v := c.CaseOf("ward", id)
@@ -108,7 +108,7 @@ func TestRepeatedCommandReturnsFirstResult(t *testing.T) {
 	}
 }
 
-func TestRefusedCommandIDCanSucceedLater(t *testing.T) {
+func TestRefusedCommandCanBeRetriedWithSameIDOnceCaseAllowsIt(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	cmd := engine.Command{ID: "sign-it", Event: "sign", Actor: "chi", At: Monday.Add(time.Hour)}

@@ -69,7 +69,7 @@ indicators:
   idle: {title: Idle, detector: idle, with: {after: 5 minutes}, says: "{holder} | {holder}", severity: note}
 `
 
-func TestFlagEntryDoesNotBlockOfficersNextCommand(t *testing.T) {
+func TestJournalFlagForStalledCaseDoesNotBlockOfficersNextCommand(t *testing.T) {
 	// Without its extension, the transition "more" leaves the case in the same step, and the step stays late.
 	permit := Replaced(ProcedureTexts["permit"], ", at_most: 1, extends: {legal: 3 working days}", "")
 	stepDue := stalledAt.AddDate(0, 0, -1)

@@ -27,7 +27,7 @@ func openFollowing(c *City, follows string, at time.Time) view.CaseDetail {
 	return c.CaseOf("ward", a.Case)
 }
 
-func TestApplicationAgeCarriesOverToRefiledCase(t *testing.T) {
+func TestRefiledCaseCountsItsAgeFromReceiptOfFirstApplication(t *testing.T) {
 	c := VirtualCity(t)
 	first := c.Open("").Case
 	c.MustDo(first, "withdraw", "applicant", Monday.Add(time.Hour))
@@ -49,7 +49,7 @@ func TestApplicationAgeCarriesOverToRefiledCase(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAuditDetectsForgedPredecessorInOpening(t *testing.T) {
+func TestAuditDetectsRefiledCaseWithForgedOpeningTimeOfEarlierCase(t *testing.T) {
 	c := VirtualCity(t)
 	first := c.Open("").Case
 	second := openFollowing(c, first, Monday.AddDate(0, 0, 1))

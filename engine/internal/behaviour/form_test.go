@@ -91,7 +91,7 @@ func refusedKeys(t *testing.T, err error) string {
 	return strings.Join(keys, " ")
 }
 
-func TestAnApplicantsFormHasOnlyTheirOwnQuestions(t *testing.T) {
+func TestApplicantsFormSchemaOmitsStaffOnlyFields(t *testing.T) {
 	c := cityWithLimits(t)
 	var want bytes.Buffer
 	Must(t, json.Compact(&want, []byte(`{"type": "object", "properties": {
@@ -153,7 +153,7 @@ func zippedDocument(t *testing.T, mainPart string, size int) string {
 	return file.String()
 }
 
-func TestFileLimitsApplyOnlyToApplicants(t *testing.T) {
+func TestUploadTypeAndSizeLimitsApplyToApplicantsButNotOfficers(t *testing.T) {
 	c := cityWithLimits(t)
 	citizen := applicant.WithLogin(c.Engine, &view.Service{Name: "portal", District: "ward", ForApplicants: true}, "lan")
 	table := zippedDocument(t, "xl/workbook.xml", 1)

@@ -90,7 +90,7 @@ func TestOpeningIncompleteApplicationIssuesRequestForMissingDocuments(t *testing
 	}
 }
 
-func TestAnIncompleteApplicationMayHaveBeenReceivedEarlier(t *testing.T) {
+func TestIncompleteApplicationCanBeOpenedWithBackdatedTimeOfReceipt(t *testing.T) {
 	c := cityRunningStalls(t, fmt.Sprintf(stallPermit, false))
 	opening := withoutThePlan()
 	opening.Received = "2026-03-02T08:00"
@@ -142,7 +142,7 @@ states:
 	}
 }
 
-func TestTheFormOfAnIncompleteOpeningAsksForAReason(t *testing.T) {
+func TestFormForIncompleteApplicationRequiresMissingDocumentListAndReason(t *testing.T) {
 	c := cityRunningStalls(t, fmt.Sprintf(stallPermit, false))
 	options, err := c.AsOfficer("ward", "binh").OpeningOptions(t.Context(), withoutThePlan())
 	Must(t, err)
@@ -158,7 +158,7 @@ func TestTheFormOfAnIncompleteOpeningAsksForAReason(t *testing.T) {
 	}
 }
 
-func TestAReasonHasAtMost4000Characters(t *testing.T) {
+func TestOpeningCaseRejectsReasonLongerThan4000Characters(t *testing.T) {
 	c := cityRunningStalls(t, fmt.Sprintf(stallPermit, false))
 	desk := c.AsOfficer("ward", "binh")
 	opening := withoutThePlan()

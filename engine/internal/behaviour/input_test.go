@@ -37,7 +37,7 @@ func TestUnusableContactDetailsAreRefused(t *testing.T) {
 	}
 }
 
-func TestNewCaseIsFoundUnderFrozenClock(t *testing.T) {
+func TestNewCaseCanBeReadAndListedEvenIfClockHasNotAdvanced(t *testing.T) {
 	c := NewCity(t, memory.New(memory.Config{}), func() time.Time { return Monday })
 	id := c.OpenNow()
 	Must(t, ErrOf(c.Case(t.Context(), id)))
@@ -60,7 +60,7 @@ func badInputs(err error) string {
 	return strings.Join(all, " ")
 }
 
-func TestOneRefusalListsEveryBadKey(t *testing.T) {
+func TestCommandRefusalListsAllMissingInvalidAndUnexpectedInputFields(t *testing.T) {
 	c, _, _ := cityWithAttachments(t)
 	opening := PermitOpening("")
 	opening.Input = map[string]any{"form": ScanID, "size": []int{1, 2}, "colour": "red", engine.KeyAnswer: 1}

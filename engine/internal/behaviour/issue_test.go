@@ -20,7 +20,7 @@ var releasing = strings.NewReplacer(
 	"not_by: [pass], ", "not_by: [pass], issues: [notice, redacted], ",
 ).Replace(ProcedureTexts["permit"])
 
-func TestTransitionIssuesDocumentVersionHeldAtThatTime(t *testing.T) {
+func TestApplicantGetsDocumentVersionAttachedAtSigningNotLaterUpload(t *testing.T) {
 	ctx := t.Context()
 	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Attachments: new(memory.Attachments)}, releasing)
 	Must(t, c.Advance(ctx, Monday))
@@ -110,7 +110,7 @@ func TestReplacingAnotherOfficersDecisionFileNeedsHeadsConfirmation(t *testing.T
 	}
 }
 
-func TestLimitInMonthsAcceptsWarningsInAnyTimeUnit(t *testing.T) {
+func TestTimeLimitInMonthsWarnsOnScheduleWithLeadTimeInHoursDaysOrWeeks(t *testing.T) {
 	// The case is opened on Monday 2 March and due on Thursday 2 April, or 42 days later after the pause.
 	for _, x := range []struct{ warning, plain, paused string }{
 		{"5 days", "03-27 17:00", "05-08 17:00"}, // brought forward from a Saturday

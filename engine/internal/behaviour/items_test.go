@@ -26,7 +26,7 @@ func (serverStore) IsElsewhere(context.Context) (bool, error)   { return true, n
 
 // A node caches tokens and configuration logs, so that a program's requests need not read them. Even so, a revocation
 // or a dismissal must take effect on every node as soon as it is acknowledged.
-func TestRevocationAndDismissalTakeEffectOnEveryNodeImmediately(t *testing.T) {
+func TestTokenIsRejectedByOtherNodeImmediatelyAfterRevocationOrOfficersDismissal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		ctx, s := t.Context(), serverStore{storetest.NewFaulty(memory.New(memory.Config{}))}
@@ -56,7 +56,7 @@ func TestRevocationAndDismissalTakeEffectOnEveryNodeImmediately(t *testing.T) {
 	})
 }
 
-func TestDistrictTitlesReadsNoConfigLog(t *testing.T) {
+func TestDistrictTitlesReturnsCurrentTitlesWithoutReadingConfigLogs(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c := NewCity(t, s, nil)
 	c.Load(strings.Replace(Ward, "district: ward", "district: merged\ntitle: Mới | New\ncontinues: [ward]", 1))

@@ -69,7 +69,7 @@ func TestExternalKeyOpensOneCaseAndIdentifiesIt(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestMisleadingCaseKeyIsRefused(t *testing.T) {
+func TestOpeningRejectsExternalKeyThatIsMalformedOrLooksLikeCaseNumberOrID(t *testing.T) {
 	c := VirtualCity(t)
 	other := c.Open("")
 	for _, key := range []string{
@@ -86,7 +86,7 @@ func TestMisleadingCaseKeyIsRefused(t *testing.T) {
 	}
 }
 
-func TestUnknownKeyResolvesToNoOtherCase(t *testing.T) {
+func TestUnknownExternalKeyIsNotMatchedAsAbbreviatedCaseNumberOrID(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	first := c.Open("")
 	by := func(channel journal.Channel) *engine.Client {
@@ -185,7 +185,7 @@ func TestCaseKeysSurviveDistrictMerger(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestAReplacementKeepsItsKeyThroughASecondMerger(t *testing.T) {
+func TestExternalKeyStillFindsReplacementCaseAfterSecondDistrictMerger(t *testing.T) {
 	c := licenceCity(t)
 	merge := func(heading string) {
 		c.Load(strings.Replace(licenceWard("office", ", em: [boss]", nil), "district: ward", heading, 1))
@@ -208,7 +208,7 @@ func TestAReplacementKeepsItsKeyThroughASecondMerger(t *testing.T) {
 	}
 }
 
-func TestHyphensDoNotCountTowardsCaseIDPrefix(t *testing.T) {
+func TestCaseLookupFindsNothingForTooShortIDPrefixPaddedWithHyphens(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	for ref, want := range map[string]error{id[:8]: nil, "----": errs.ErrNotFound, id[:1] + "---": errs.ErrNotFound} {

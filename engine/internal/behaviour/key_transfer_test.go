@@ -148,7 +148,7 @@ func (keys transferredKeys) check(t *testing.T, c councils, senderID, receiverID
 	})
 }
 
-func TestKeyFindsSuccessorCaseAfterSenderAndReceiverMerge(t *testing.T) {
+func TestExternalKeyFindsTransferredCaseAfterSendingAndReceivingDistrictsMerge(t *testing.T) {
 	c := openCouncils(t, engine.Config{}, "ash", "birch")
 	c.receive("ash", "A")
 	successor := c.transfer("ash", "A", "birch")
@@ -172,7 +172,7 @@ func TestCommandRetriedByExternalKeyIsNotExecutedAgainAfterTransfer(t *testing.T
 	}
 }
 
-func TestATransferredKeyWorksWhileOtherDistrictsAreUnreachable(t *testing.T) {
+func TestExternalKeyFindsTransferredCaseWhileOtherDistrictsAreUnreachable(t *testing.T) {
 	c, faulty := openFaultyCouncils(t)
 	keys := transferKeys(c)
 

@@ -106,7 +106,7 @@ func (l *led) answerFinding(officer, text string) int64 {
 	return l.mustSend(officer, engine.Command{Event: engine.AnswerFinding}, text)
 }
 
-func TestLeaderCanReadCasesAndEachReadIsLogged(t *testing.T) {
+func TestSeniorManagersCanReadSubordinatesCasesAndEachReadIsLogged(t *testing.T) {
 	l := newLed(t)
 	seq := l.answerFinding("an", "the register was down")
 	tests := map[string]struct{ reads, isLeader bool }{
@@ -129,7 +129,7 @@ func TestLeaderCanReadCasesAndEachReadIsLogged(t *testing.T) {
 	}
 }
 
-func TestReminderStaysUntilAssigneeActs(t *testing.T) {
+func TestManagersReminderStaysInWorkListUntilAssigneeActsOnCase(t *testing.T) {
 	l := newLed(t)
 	l.wantRefusal(casefile.CodeNotYours, "hoa", engine.Command{Event: engine.Remind})
 	l.wantRefusal(casefile.CodeNotYours, "binh", engine.Command{Event: engine.Remind})
@@ -226,7 +226,7 @@ func TestOfficerCannotAcceptAnswerToFindingAboutThemselves(t *testing.T) {
 	})
 }
 
-func TestAnySuperiorHeadCanAssignAndNearestSeesUnassignedCases(t *testing.T) {
+func TestUnassignedCaseIsListedOnlyForNearestManagerButHigherManagerCanAssignIt(t *testing.T) {
 	l := newLed(t)
 	o := PermitOpening("")
 	o.At = time.Time{}

@@ -93,7 +93,7 @@ func TestDroppingProcedureWithOpenCasesGivesWarning(t *testing.T) {
 	}
 }
 
-func TestMergedWardIsQueriedAsOneDistrict(t *testing.T) {
+func TestListAndReportOfMergedWardIncludeCasesFromBeforeMerger(t *testing.T) {
 	c := VirtualCity(t)
 	old := c.Open("").Case
 	c.Load(MergedWard)
@@ -149,7 +149,7 @@ func TestOverviewCountsWardOnceAfterAnotherNodeMergesIt(t *testing.T) {
 
 // After a merger, child cases that were sent to the old district go to the merged district, even if the sending ward's
 // file still names the old one.
-func TestNewChildCasesGoToSuccessorDistrict(t *testing.T) {
+func TestChildCaseAddressedToMergedDistrictOpensInItsSuccessor(t *testing.T) {
 	c := VirtualCity(t)
 	joined := strings.NewReplacer(
 		"district: police", "district: region\ncontinues: police",
@@ -215,7 +215,7 @@ func TestMergerAcceptsSharedOfficerIDOnlyForSamePerson(t *testing.T) {
 
 // Cases keep the version under which they were opened, and need its roles. A file may
 // bind those roles, and gets a warning if it does not.
-func TestDistrictFileMayBindRolesOfOlderProcedureVersion(t *testing.T) {
+func TestDistrictConfigLoadWarnsUnlessRolesNeededByOlderOpenCasesAreStaffed(t *testing.T) {
 	c := VirtualCity(t)
 	c.Open("")
 	newer := strings.NewReplacer("version: 1", "version: 2", "boss", "chief").Replace(ProcedureTexts["permit"])

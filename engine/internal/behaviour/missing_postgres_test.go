@@ -122,7 +122,7 @@ func answersWithinASecond(t *testing.T, c *City, during time.Duration, tries int
 	}
 }
 
-func TestNodesServeTwoWardsBesideALockedOne(t *testing.T) {
+func TestNodesAnswerTwoWardsWithinOneSecondWhileThirdWardsDatabaseRowIsLocked(t *testing.T) {
 	address := pgtest.Start(t)
 	c := servedCity(t, address, "locked", "east", "west")
 	db, err := sql.Open("postgres", address)

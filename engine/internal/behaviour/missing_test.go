@@ -97,7 +97,7 @@ func TestClerkRequestsQueryOnlyTheirOwnWard(t *testing.T) {
 }
 
 // The police are down, and so is every call across districts.
-func TestOutageOfOneDistrictDoesNotAffectOthers(t *testing.T) {
+func TestClerksKeepWorkingInHealthyDistrictsWhileOneDistrictIsDown(t *testing.T) {
 	for _, diag := range []storetest.Fault{{District: "police"}, {District: "police", Hang: true}} {
 		for _, isNewNode := range []bool{false, true} {
 			t.Run(fmt.Sprintf("hangs=%t/new node=%t", diag.Hang, isNewNode), func(t *testing.T) {
@@ -262,7 +262,7 @@ func TestTimersFireWhileOtherWardsAreLocked(t *testing.T) {
 	})
 }
 
-func TestAChildIsFoundWhileItsParentsWardIsDown(t *testing.T) {
+func TestChildCaseCanBeReadAndAnsweredWhileParentsDistrictIsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
 		asked, err := c.Do(t.Context(), c.OpenNow(), engine.Command{Event: "consult", Actor: "an"})
@@ -277,7 +277,7 @@ func TestAChildIsFoundWhileItsParentsWardIsDown(t *testing.T) {
 	})
 }
 
-func TestRequestHasNoTimeBreakdownWhileItsDistrictIsDown(t *testing.T) {
+func TestParentCaseOmitsTimeBreakdownOfChildWhoseDistrictIsDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
 		id := c.OpenNow()
@@ -303,7 +303,7 @@ func TestRequestHasNoTimeBreakdownWhileItsDistrictIsDown(t *testing.T) {
 	})
 }
 
-func TestTotalsLeaveOutADistrictThatIsDown(t *testing.T) {
+func TestReportTotalsExcludeCasesOfUnreachableDistrict(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, s := spreadCity(t)
 		c.OpenNow()

@@ -85,7 +85,7 @@ func TestADeadNodesDistrictsAreTakenOver(t *testing.T) {
 	})
 }
 
-func TestNodeDoesNotRereadItsOwnWrites(t *testing.T) {
+func TestNodeOpensChildCaseWithoutReadingItsOwnWritesBackFromLog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		s := &countingStore{Store: memory.New(memory.Config{})}
@@ -324,7 +324,7 @@ func TestAQuerySeesWhatAnotherNodeHasAcknowledged(t *testing.T) {
 	})
 }
 
-func TestNodeUsesStoreClock(t *testing.T) {
+func TestNodeTimestampsCasesAndFiresTimersByStoreClockNotLocalClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		r := &remoteStore{Store: memory.New(memory.Config{})}
@@ -350,7 +350,7 @@ func TestNodeUsesStoreClock(t *testing.T) {
 	})
 }
 
-func TestExcessiveClockSkewBlocksDecisions(t *testing.T) {
+func TestCommandsFailAsUnavailableWhileNodeAndDatabaseClocksDifferTooMuch(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		r := &remoteStore{Store: memory.New(memory.Config{})}

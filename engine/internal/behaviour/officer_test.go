@@ -133,7 +133,7 @@ func TestReopenedCaseKeepsItsAssignedOfficers(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestApplicantDoesNotSeeInternalReturns(t *testing.T) {
+func TestApplicantDoesNotSeeOfficerToWhomCaseWasSentBack(t *testing.T) {
 	c := CityRunning(t, ProcedureTexts["permit"])
 	client := login(c, portal, "b")
 	number, id := applyOnline(t, c, client)

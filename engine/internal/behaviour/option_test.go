@@ -34,7 +34,7 @@ func optionsOf(ctx context.Context, client *engine.Client, ref string, o engine.
 	return client.Options(ctx, ref, o.Command)
 }
 
-func TestOptionsReturnsNotFoundForUnknownCaseOrProcedure(t *testing.T) {
+func TestListingAvailableActionsReturnsNotFoundForUnknownCaseOrProcedure(t *testing.T) {
 	c := OpenCity(t, engine.Config{Store: memory.New(memory.Config{Virtual: true}), Procedures: procedures.Load, Calendars: procedures.Calendar})
 	Must(t, c.Advance(t.Context(), Monday))
 	c.Load(copyingWard)

@@ -79,7 +79,7 @@ func TestPrintedDueDateReflectsBackdatingAndCorrectedTimeLimitInEitherOrder(t *t
 // An earlier time of receipt can add more to a case's lateness than to anybody's overrun. The difference is attributed
 // to the procedure. An officer's share may then fall below a fifth of the total, which is the threshold for the finding
 // "overdue". The case stays overdue, and the officer's hours stay the same.
-func TestEarlierReceiptCanDropOfficersShareBelowFindingThreshold(t *testing.T) {
+func TestBackdatingReceiptRemovesOverdueFindingIfOfficersShareOfDelayFallsBelowOneFifth(t *testing.T) {
 	c := licenceCity(t)
 	opened, err := c.OpenCase(t.Context(), openLicence(3, march(2, 9)))
 	Must(t, err)
@@ -124,7 +124,7 @@ func TestEarlierReceiptCanDropOfficersShareBelowFindingThreshold(t *testing.T) {
 }
 
 // Both receipts are on 3 March, so only the first correction moves the due date, from the 23rd to the 10th.
-func TestAFindingDatesFromTheCorrectionThatMadeTheCaseLate(t *testing.T) {
+func TestOverdueFindingIsDatedAtFirstCorrectionThatMadeCaseLate(t *testing.T) {
 	c := emptyCity(t)
 	c.Load(officeFile("east", "commune"))
 	adoptIn(c, "east", Replaced(kioskProcedure, "within: 5 working days", "within: 5 working days, stops: [ready]"))

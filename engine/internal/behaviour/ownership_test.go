@@ -189,7 +189,7 @@ func (c *inspection) inputsOf(event string) []map[string]any {
 	return inputs
 }
 
-func TestNoCommandInARequestChangesItsParent(t *testing.T) {
+func TestNoBuiltinCommandOnChildCaseChangesParentsOwnData(t *testing.T) {
 	accepted := map[string]bool{}
 	for _, name := range []string{"written", "view", "inspect"} {
 		for _, isAnswered := range []bool{false, true} {
@@ -232,7 +232,7 @@ func TestNoCommandInARequestChangesItsParent(t *testing.T) {
 	}
 }
 
-func TestErasurePropagatesToRequestsByFieldName(t *testing.T) {
+func TestErasingFieldsOfParentCaseAlsoErasesSameFieldsInItsChildCases(t *testing.T) {
 	c := newInspection(t)
 	for _, id := range c.requests {
 		Must(t, c.send("police", "nam", id, engine.Note, anyReason))
@@ -291,7 +291,7 @@ func TestErasingFilesInChildRequestKeepsThemInParentCaseBackup(t *testing.T) {
 	}
 }
 
-func TestErasureInRequestDoesNotHideDataLossInOtherCases(t *testing.T) {
+func TestAuditReportsValueLostInParentOrSiblingEvenIfChildCaseErasedSameField(t *testing.T) {
 	for _, loss := range []struct{ district, name string }{{"ward", "name"}, {"ward", "minutes"}, {"police", "name"}} {
 		c := newInspection(t)
 		c.answer("inspect")
@@ -314,7 +314,7 @@ func TestErasureInRequestDoesNotHideDataLossInOtherCases(t *testing.T) {
 	}
 }
 
-func TestAnswerErasedBeforeDeliveryPassesAudit(t *testing.T) {
+func TestAuditPassesIfChildCasesAnswerFileIsErasedBeforeDeliveryToParent(t *testing.T) {
 	c := newInspection(t)
 	answer := engine.Command{Event: "inspected", Input: map[string]any{"minutes": c.upload("minutes")}}
 	Must(t, ErrOf(c.AsOfficer("police", "nam").Do(t.Context(), c.requests["inspect"], answer)))
@@ -367,7 +367,7 @@ func checkListedAsUntraced(t *testing.T, alone store.Store, number string) {
 	}
 }
 
-func TestValueErasedBeforeRequestIsNotReportedAsLost(t *testing.T) {
+func TestBackupAndAuditReportNoLossOfValueErasedBeforeChildCaseWasOpened(t *testing.T) {
 	c := VirtualCity(t)
 	id := c.Open("").Case
 	Must(t, ErrOf(c.Do(t.Context(), id, Erasure("name"))))
@@ -402,7 +402,7 @@ func checkBackupWarnings(c *City, district string, want ...string) *memory.Store
 	return to
 }
 
-func TestParentCaseKeepsReasonGivenForOpinion(t *testing.T) {
+func TestParentCaseHistoryKeepsReasonForObjectionAfterChildCaseErasesIt(t *testing.T) {
 	c := newInspection(t)
 	Must(t, c.send("police", "nam", c.requests["view"], "object", map[string]any{engine.KeyReason: "No fire exit"}))
 	Must(t, c.send("police", "nam", c.requests["written"], "object", map[string]any{engine.KeyReason: "Our own affair"}))

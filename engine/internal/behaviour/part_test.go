@@ -141,7 +141,7 @@ func TestPublicLookupShowsDocumentsRequestedByChildCase(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestChildCaseSlipsReferToApplicantsOwnCase(t *testing.T) {
+func TestSlipsPrintedForChildCaseShowParentsNumberAccessCodeAndProcedure(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	c.police.Act(c.child(0), "request", "dung")
 	Must(t, ErrOf(c.send(c.firstAsk())))
@@ -163,7 +163,7 @@ func TestChildCaseSlipsReferToApplicantsOwnCase(t *testing.T) {
 
 // With the applicant's receipt code, the consulted office could read the whole case and upload documents in the
 // applicant's name.
-func TestOnlyThoseWhoMayReadTheApplicantsCaseGetItsCode(t *testing.T) {
+func TestChildCaseGivesReceiptAccessCodeOnlyToCallersWhoMayReadParentCase(t *testing.T) {
 	c := consultTwice(cityOfParts(t, PartTexts()))
 	if got, err := c.AsOfficer("police", "dung").ReceiptCode(t.Context(), c.child(0)); !errors.Is(err, errs.ErrDenied) {
 		t.Errorf("the child's officer gets %+v, %v", got, err)
@@ -303,7 +303,7 @@ func TestConfidentialCaseHidesTitlesAndReasonOfChildRequest(t *testing.T) {
 	}
 }
 
-func TestAnApplicantAtAPortalSeesWhatAChildAsksFor(t *testing.T) {
+func TestPortalApplicantSeesAndSuppliesDocumentsRequestedByChildCase(t *testing.T) {
 	city := cityOfParts(t, PartTexts())
 	lan := login(city, portal, "lan")
 	_, id := applyOnline(t, city, lan)

@@ -179,7 +179,7 @@ func TestPaymentWaitCountsAsApplicantsTime(t *testing.T) {
 	a.CheckAudit()
 }
 
-func TestAPaymentThatComesTooLateIsRefusedAndAccusesNobody(t *testing.T) {
+func TestPaymentAfterDeadlineIsRefusedAndCaseLapsesWithoutFindings(t *testing.T) {
 	a := chargedSearch(t)
 	Must(t, a.Advance(t.Context(), inJanuary(25, 10))) // the ten days ended with Friday the 22nd
 

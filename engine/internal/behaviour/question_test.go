@@ -125,7 +125,7 @@ func TestConsultationQuestionIsHiddenFromApplicantAndUnaskedUnits(t *testing.T) 
 	}
 }
 
-func TestReadingOnlyTheQuestionIsLogged(t *testing.T) {
+func TestReadingConsultationQuestionWithoutDocumentsIsRecordedInAccessLog(t *testing.T) {
 	bare := strings.Replace(askingLicence, ", with: {about: about, question: plan}", "", 1)
 	q := newQuestioningOf(t, bare, "safety", "answers: [ward]\n")
 
@@ -152,7 +152,7 @@ func TestDeclinedAdHocConsultationOpensNoLocalFallbackRequest(t *testing.T) {
 	}
 }
 
-func TestRequestingOfficeCanRecordAnswerForObjectorThatNowRefusesRequests(t *testing.T) {
+func TestAskingOfficeCanRecordPaperAnswerOfOfficeThatObjectedAndNoLongerAcceptsRequests(t *testing.T) {
 	q := newQuestioning(t, "brigade:prevention", "answers: [ward]\n")
 	q.objectWithFile()
 	q.Load(askedBrigade + "answers: [town]\n")
@@ -183,7 +183,7 @@ func TestRequestingOfficeCanRecordAnswerForObjectorThatNowRefusesRequests(t *tes
 	q.CheckAudit()
 }
 
-func TestAskingOfficeCanOpenOnlyTheAnswersAttachment(t *testing.T) {
+func TestAskingOfficeCanOpenAttachmentOfConsultationAnswerOnlyThroughItsOwnCase(t *testing.T) {
 	q := newQuestioning(t, "brigade:prevention", "answers: [ward]\n")
 	ref := q.objectWithFile()
 	request := q.request().ID
@@ -234,7 +234,7 @@ func TestQuestionInUnreachableDistrictIsShownAsUnavailable(t *testing.T) {
 	}
 }
 
-func TestAnUnreachableAnswerToAQuestionLeavesTheCaseReadable(t *testing.T) {
+func TestCaseStaysReadableWithoutConsultationAnswerWhileAnsweringDistrictIsDown(t *testing.T) {
 	q := newQuestioning(t, "safety", "answers: [ward]\n")
 	ref := q.objectWithFile()
 	q.store.Inject(storetest.Fault{District: "brigade"})

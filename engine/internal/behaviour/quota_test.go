@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestUploadsHaveAQuota(t *testing.T) {
+func TestUploadIsRefusedOnceOfficersUnsubmittedFilesExceedQuota(t *testing.T) {
 	var ahead time.Duration
 	c := OpenCity(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{}, Procedures: ProcedureFile, Calendars: procedures.Calendar,
@@ -46,7 +46,7 @@ func TestUploadsHaveAQuota(t *testing.T) {
 	upload("an", 1<<20, nil)
 }
 
-func TestDraftsHaveAQuotaAndAreErased(t *testing.T) {
+func TestFormDraftsAreLimitedTo50PerOfficerAndDeletedOnErasureInTheirCase(t *testing.T) {
 	c, ctx := StaffedCity(t), t.Context()
 	an, form := c.AsOfficer("ward", "an"), map[string][]string{"value.reason": {markedReason}}
 	var ids []string
@@ -100,7 +100,7 @@ func TestFiledUploadsCountAgainstApplicantQuotaForOneDay(t *testing.T) {
 	Must(t, upload())
 }
 
-func TestLowDiskSpaceBlocksOnlyApplicants(t *testing.T) {
+func TestLowDiskSpaceAbortsApplicantUploadsButNotOfficerUploads(t *testing.T) {
 	scan := strings.NewReader(scanOfPaper + strings.Repeat(" ", 1<<20))
 	c := CityWith(t, engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Attachments: &memory.Attachments{},

@@ -25,7 +25,7 @@ func (l *led) reassign(leader string, r engine.Reassignment, moved, refused int)
 }
 
 // An also signs in the office, where Binh has no role. The chair's reassignment moves only the case that Binh can take.
-func TestALeaderReassignsAllOfOneOfficersWork(t *testing.T) {
+func TestBulkReassignmentByManagerMovesOnlyCasesThatNewAssigneeHasRoleFor(t *testing.T) {
 	l := newLed(t)
 	l.Load(Replaced(ledWard, "{chi: [boss]}", "{chi: [boss], an: [boss]}"))
 	Must(t, l.Advance(t.Context(), Monday.AddDate(0, 0, 15)))

@@ -321,7 +321,7 @@ func TestABlankTimeOfReceiptOpensNoCase(t *testing.T) {
 	}
 }
 
-func TestBlankInputNamedAfterTimerOrDocumentIsIgnored(t *testing.T) {
+func TestCommandIsAcceptedWithBlankInputWhoseKeyNamesTimerOrDocument(t *testing.T) {
 	c := VirtualCity(t)
 	for _, name := range []string{"visit", "form"} {
 		pass := engine.Command{Event: "pass", Actor: "an", Input: map[string]any{name: " "}}

@@ -182,7 +182,7 @@ func TestErasedVoidedCaseListsDistrictsHoldingCopiesOfItsReplacement(t *testing.
 	}
 }
 
-func TestFileAlreadyInCaseOrPredecessorCountsAsUnchanged(t *testing.T) {
+func TestUploadIdenticalToEarlierFileOfCaseOrItsPredecessorIsMarkedUnchangedInJournal(t *testing.T) {
 	k := newBooths(t, boothProcedure)
 	withPlan := func() engine.Opening {
 		o := vendor.booth()
@@ -213,7 +213,7 @@ func TestFileAlreadyInCaseOrPredecessorCountsAsUnchanged(t *testing.T) {
 	k.CheckAudit()
 }
 
-func TestFileResentByAnotherOfficeCountsAsUnchanged(t *testing.T) {
+func TestIdenticalFileSentBackByAnotherOfficeIsMarkedUnchangedInJournal(t *testing.T) {
 	c := emptyCity(t)
 	c.Load(officeFile("survey", "province"))
 	c.Load(officeFile("ward", "commune", `survey: ["survey:field"]`))

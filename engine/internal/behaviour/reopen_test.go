@@ -167,7 +167,7 @@ func wantBlame(c *City, id string, want ...string) {
 	}
 }
 
-func TestACaseEndedByMistakeIsReopened(t *testing.T) {
+func TestEndedCaseReopensWithOriginalNumberAndDueDateOnceReopeningIsConfirmed(t *testing.T) {
 	c := licenceCity(t)
 	id := newLicence(c)
 	before := c.CaseOf("ward", id)
@@ -323,7 +323,7 @@ func TestCaseReceivedOnPaperIsTimedFromStatedReceipt(t *testing.T) {
 
 // An assignee who overruns a step by days cannot blame a gap of one minute between ending and reopening. But if the
 // limit runs out during the gap, the overrun is charged to whoever ended the case.
-func TestUnitThatEndedReopenedCaseIsChargedOnlyWithDelayWhileItWasClosed(t *testing.T) {
+func TestOverrunIsChargedToUnitThatEndedCaseOnlyIfTimeLimitExpiredBeforeReopening(t *testing.T) {
 	for unit, reopenedAt := range map[string]time.Time{"office": march(2, 10).Add(time.Minute), "desk": march(5, 9)} {
 		c := licenceCity(t)
 		id := newLicence(c)

@@ -158,7 +158,7 @@ func (f caseTree) want(state, kinds string) {
 
 // Reopening a child takes the parent back to a wait that came before its timer started, so the parent is no longer
 // late.
-func TestTheAuditListsAReopeningThatUndoesLateness(t *testing.T) {
+func TestAuditListsReopeningOfChildCaseThatMakesLateParentOnTimeAgain(t *testing.T) {
 	for days, want := range map[int][]string{1: nil, 4: {"correction by chi"}} {
 		f := newCaseTree(t, "within: 8 working days", "within: 2 working days, starts: [sign]")
 		f.inChild(0, "agree", Monday.Add(time.Hour))
@@ -183,7 +183,7 @@ func confirm(head string, at time.Time) engine.Command {
 	return engine.Command{Event: engine.Confirm, Actor: head, At: at}
 }
 
-func TestAWaitingParentWaitsForAReopenedChild(t *testing.T) {
+func TestParentCaseDiscardsAnswerOfReopenedChildAndWaitsForNewAnswer(t *testing.T) {
 	f := newCaseTree(t)
 	f.inChild(0, "object", march(3, 9))
 	f.inChild(0, engine.Reopen, march(3, 9))
@@ -231,7 +231,7 @@ func TestRefusedParentCaseReopensAfterChildChangesAnswerOnlyIfHeadConfirms(t *te
 	f.CheckAudit()
 }
 
-func TestRollbackCancelsLaterTransitionsSlipsAndChildren(t *testing.T) {
+func TestRollingBackParentCaseCancelsItsLaterTransitionsSlipsAndChildCases(t *testing.T) {
 	f := newCaseTree(t)
 	f.inChild(0, "agree", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))
@@ -371,7 +371,7 @@ func TestChildRequestExpiringWhileClosedDoesNotCountAsTacitAgreement(t *testing.
 }
 
 // A rollback returns the parent to a state from before an erasure and before a closure. It must undo neither of them.
-func TestRollbackKeepsErasuresAndCalendarChanges(t *testing.T) {
+func TestRollingBackParentCaseUndoesNeitherErasuresNorCalendarChanges(t *testing.T) {
 	f := newCaseTree(t, "ground: {type: string,", "ground: {type: string, personal: true,")
 	f.inChild(0, "object", march(3, 9))
 	f.inChild(1, "agree", march(3, 9))

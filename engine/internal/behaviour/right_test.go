@@ -115,7 +115,7 @@ func TestEveryOperationHasRowInPermissionTable(t *testing.T) {
 	}
 }
 
-func TestOnlyUnitsOfCaseCanReadPersonalValues(t *testing.T) {
+func TestPersonalValuesAreHiddenFromUnitsNotInvolvedInCase(t *testing.T) {
 	c := StaffedCity(t)
 	open := func(name string) string {
 		o := PermitOpening("")
@@ -160,7 +160,7 @@ func TestOnlyUnitsOfCaseCanReadPersonalValues(t *testing.T) {
 
 // The unit that received the transition may not read the values, even in a query as of the minutes before it was taken
 // back.
-func TestTakenBackTransitionGrantsNoAccessToValues(t *testing.T) {
+func TestUnitCannotReadCaseValuesAfterTransitionToItIsTakenBack(t *testing.T) {
 	c := StaffedCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, "pass", "an", Monday.Add(time.Minute))
@@ -174,7 +174,7 @@ func TestTakenBackTransitionGrantsNoAccessToValues(t *testing.T) {
 }
 
 // The desk prints the receipt of a case that goes straight to another unit.
-func TestTheReceivingUnitReadsACaseThatItNeverHeld(t *testing.T) {
+func TestUnitThatOpenedCaseCanReadItEvenIfItWentStraightToAnotherUnit(t *testing.T) {
 	c := StaffedCity(t)
 	direct := Replaced(Replaced(ProcedureTexts["permit"], "version: 1", "version: 2"), "issues: receipt, to: check}", "issues: receipt, to: sign}")
 	direct = Replaced(direct, "sends_back: true, ", "")

@@ -157,7 +157,7 @@ func TestAskedDistrictFindsChildCaseByNumberButNotItsParent(t *testing.T) {
 	}
 }
 
-func TestCaseShowsWhichOpinionRequestsStillCount(t *testing.T) {
+func TestCaseViewMarksOpinionRequestsAsReplacedUnansweredOrStillObjecting(t *testing.T) {
 	f := newCaseTree(t,
 		`choose: [{when: "outcomes.all(o, o == 'done')", to: sign}, {to: refused}]`, `choose: [{when: "visits.ask > 5", to: refused}, {to: sign}]`,
 		"      sign: {title: Ký", "      again: {title: Hỏi lại | Ask again, sends_back: true, to: ask}\n      sign: {title: Ký",

@@ -68,7 +68,7 @@ func TestExcusedDelayStaysExcusedAfterCaseIsReopenedAndReasonIsErased(t *testing
 	}
 }
 
-func TestRulingWithoutEndTimeIsRefusedWithExplanation(t *testing.T) {
+func TestDelayRulingWithoutEndOfPeriodIsRefusedNamingMissingField(t *testing.T) {
 	l := newLed(t)
 
 	_, err := l.AsOfficer("ward", "tam").Do(t.Context(), l.id, ruleOnTuesday("to", ""))
@@ -140,7 +140,7 @@ func TestDelayRulingIsRefusedIfConcurrentChangeRemovesCallersAuthority(t *testin
 	}
 }
 
-func TestRetryOfRulingIsReplayedAfterCallerLosesRight(t *testing.T) {
+func TestRetriedDelayRulingReturnsOriginalResultEvenAfterCallerLosesAuthority(t *testing.T) {
 	l := newLed(t)
 	cmd := ruleOnTuesday()
 	cmd.ID = "note-7"

@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func TestRunFiresTimersAtTheirInstant(t *testing.T) {
+func TestRunFiresTimerOneMicrosecondAfterItsDueTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		c := NewCity(t, memory.New(memory.Config{}), nil)
@@ -67,7 +67,7 @@ func TestANewTimerWakesTheSweeper(t *testing.T) {
 	})
 }
 
-func TestFailureInOneCaseDoesNotBlockOthers(t *testing.T) {
+func TestCorruptCaseDoesNotStopTimersOfOtherCasesFromFiring(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := VirtualCity(t)
 		broken := c.Open("").Case
@@ -153,7 +153,7 @@ func (w *corruptCaseStore) Due(ctx context.Context, district string, after store
 	return due, next, more, err
 }
 
-func TestFailureInOneDistrictDoesNotBlockOthers(t *testing.T) {
+func TestTimersKeepFiringInAllDistrictsWhenOneHasNoOfficerForRequiredRole(t *testing.T) {
 	c := VirtualCity(t)
 	parent, child := c.Consult(Monday.Add(time.Hour))
 	// The only officer with the role "boss" loses it, so nobody in the ward can sign.

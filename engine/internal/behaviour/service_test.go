@@ -215,7 +215,7 @@ func TestApplicantsOfServiceAreIsolatedFromEachOther(t *testing.T) {
 	p.CheckAudit()
 }
 
-func TestAnErasedApplicantNoLongerOwnsTheCase(t *testing.T) {
+func TestApplicantCannotListOrReadCaseAfterTheirIdentityIsErased(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, false)
 	pat := login(p.City, portal, "pat")
 	number, id := applyOnline(t, p.City, pat)
@@ -326,7 +326,7 @@ func TestApplicantCanReadDecisionButNothingInternal(t *testing.T) {
 	}
 }
 
-func TestServiceIsDeniedActingForUsersOrSigningBeyondItsPermissions(t *testing.T) {
+func TestExternalServiceCannotActForUsersOrSignBeyondItsPermissions(t *testing.T) {
 	p := newProbed(t, binhOfTheWard, false)
 	trusted, narrow := portal, portal
 	trusted.ForHeads, narrow.ForOfficers, narrow.ForApplicants = true, false, false

@@ -49,7 +49,7 @@ func warningOf(t testing.TB, client *engine.Client, result engine.Result) string
 	return Deref(answer.Warning)
 }
 
-func TestASimilarCaseSharesANameAnApplicantOrAScan(t *testing.T) {
+func TestCasesCountAsSimilarIfTheyShareNameApplicantIDOrUploadedFile(t *testing.T) {
 	c := VirtualCity(t)
 	with := func(name, applicant, content string) engine.Opening {
 		o := PermitOpening("")
@@ -133,7 +133,7 @@ func TestNewCaseRecordsSimilarCasesExceptItsLinkedPredecessor(t *testing.T) {
 	c.CheckAudit()
 }
 
-func TestASimilarCaseIsFoundAndAuditedAcrossAMerger(t *testing.T) {
+func TestSimilarCaseSearchAndRefilingAuditFindCaseFromBeforeDistrictMerger(t *testing.T) {
 	c := CityRunning(t, permitWithNumber)
 	o := filer{name: "Hà Văn Tư"}.opening()
 	o.Key, o.At = "PP-1", Monday
@@ -348,7 +348,7 @@ func TestSimilarCaseSearchStaysWithinDistrict(t *testing.T) {
 	}
 }
 
-func TestADeskOfAnotherDistrictLearnsNothingOfASimilarCase(t *testing.T) {
+func TestClerkOpeningCaseForAnotherDistrictIsNotShownItsSimilarCases(t *testing.T) {
 	d := newTwoWards(t)
 	hidden := d.receive("ward", "Lan")
 	desk := d.AsOfficer("near", "an").InDistrict("ward")

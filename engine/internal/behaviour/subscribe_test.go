@@ -63,7 +63,7 @@ func TestSubscriptionSkipsEarlierEventsAndCatchesUpAfterDowntime(t *testing.T) {
 	}
 }
 
-func TestPingPongFindingIsAttachedOnlyToEventThatCompletesLoop(t *testing.T) {
+func TestBackAndForthFindingIsAttachedOnlyToEventThatCompletesLoop(t *testing.T) {
 	c := CityWith(t, engine.Config{Store: memory.New(memory.Config{Virtual: true})}, strings.Replace(ProcedureTexts["permit"], "at_most: 2", "at_most: 3", 1))
 	b := c.Subscribe("watch", nil)
 	id := c.Open("").Case
@@ -164,7 +164,7 @@ func TestAHandlerCanPauseItsSubscriptionOrRejectAnEvent(t *testing.T) {
 
 // A backup keeps the subscription's cursor and its parked cases (those whose delivery failed). An entry that takes the
 // place of a lost one has another event ID, so that a receiver does not drop it as a duplicate.
-func TestASubscriptionGoesOnInARestoredDatabase(t *testing.T) {
+func TestSubscriptionResumesFromItsCursorAndRetriesFailedCasesAfterDatabaseRestore(t *testing.T) {
 	c, ctx := VirtualCity(t), t.Context()
 	var stuck string
 	b := c.Subscribe("mail", func(_ context.Context, e view.Event) error {
@@ -508,7 +508,7 @@ func TestRetryOfManyParkedCasesBatchesItsLookups(t *testing.T) {
 	}
 }
 
-func TestIdleWardsCostASubscriptionNothing(t *testing.T) {
+func TestSubscriptionDoesNotPollIdleDistrictsIndividually(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		c := NewCity(t, memory.New(memory.Config{}), nil)

@@ -31,7 +31,7 @@ var treatmentsOfATransfer = map[string]string{
 		"Notified",
 }
 
-func TestTransferDefinesHandlingOfEveryCaseField(t *testing.T) {
+func TestEveryCaseFieldHasTransferRuleAndCarriedFieldsArriveUnchanged(t *testing.T) {
 	var listed, fields []string
 	for _, names := range treatmentsOfATransfer {
 		listed = append(listed, strings.Fields(names)...)

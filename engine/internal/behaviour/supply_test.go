@@ -121,7 +121,7 @@ func TestEachApplicantHasAnUploadQuotaOfTheirOwn(t *testing.T) {
 }
 
 // The procedure decides what an upload does. An upload never makes a transition that the applicant may not make.
-func TestAProcedureCanHaveTheDeskCheckAnUpload(t *testing.T) {
+func TestApplicantUploadDoesNotAdvanceCaseIfProcedureReservesTransitionForFrontDesk(t *testing.T) {
 	const desks = `supplied: {title: Đã bổ sung | Supplied, by: desk, needs: ["form?", "plan?"], to: check}`
 	for transitions, isChecked := range map[string]bool{desks: false, desks + "\n      send: {title: Gửi | Send, by: applicant, needs: [\"plan?\"]}": true} {
 		byBoth := strings.Replace(desks, "by: desk", "by: [applicant, desk]", 1)

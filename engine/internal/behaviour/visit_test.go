@@ -104,7 +104,7 @@ func checkStoredFindings(c *City, now time.Time) (found int) {
 }
 
 // One node takes the commands. Findings arise from the passing of time, and a correction of the calendar refutes some.
-func TestStoredFindingsAreFreshAtEveryQuarterOfAnHour(t *testing.T) {
+func TestStoredFindingsAreUpToDateWhenCheckedEvery15Minutes(t *testing.T) {
 	for name, workerOf := range map[string]func(own, other *City, quarter int) *City{
 		"one node":    func(own, _ *City, _ int) *City { return own },
 		"new process": func(own, _ *City, _ int) *City { return AnotherNode(own.T, own.Store, nil) },
@@ -159,7 +159,7 @@ func endedCaseAndCorrection(t *testing.T, s store.Store) (*City, store.Summary) 
 	return c, old
 }
 
-func TestNextProcessCompletesFailedSummaryRenewal(t *testing.T) {
+func TestCaseSummaryRebuildThatFailedIsCompletedByNextProcess(t *testing.T) {
 	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c, old := endedCaseAndCorrection(t, s)
 	s.Inject(storetest.Fault{Op: "Load", Call: 1})
@@ -233,7 +233,7 @@ func TestOpeningOfDeferredChildCaseIsRetriedOnlyAfterMidnightOrConfigChange(t *t
 
 // Only the node that deferred the child knows the date on which it can open. No record in the configuration log marks
 // that date.
-func TestAChildThatWaitsForADateIsOpenedAfterARestart(t *testing.T) {
+func TestDeferredChildCaseOpensOnItsStartDateEvenAfterEngineRestart(t *testing.T) {
 	config := withOpinionsFromMarch4(memory.New(memory.Config{Virtual: true}))
 	c := OpenCity(t, config)
 	c.Load(Ward)

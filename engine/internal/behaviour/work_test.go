@@ -173,7 +173,7 @@ func TestAdvancingVirtualClockOneYearRetriesFailingDeliveryBoundedNumberOfTimes(
 }
 
 // The worker's engine has a clock that is a little behind that of the engine which gave the task.
-func TestAWorkerWithASlowClockLosesNoTask(t *testing.T) {
+func TestWorkerWhoseClockLagsBehindTaskCreationStillCompletesTask(t *testing.T) {
 	ctx, s, now := t.Context(), memory.New(memory.Config{}), Monday
 	ahead := CityWith(t, engine.Config{
 		Store:       s,
@@ -222,7 +222,7 @@ func TestWorkerResultIsDiscardedIfCaseChangedMeanwhile(t *testing.T) {
 	}
 }
 
-func TestTransitionCanForbidTakeBack(t *testing.T) {
+func TestTakingBackIsRefusedAndNotOfferedAfterTransitionThatForbidsIt(t *testing.T) {
 	c := taskCity(t)
 	id := c.Open("").Case
 	c.MustDo(id, "charge", "an", Monday)

@@ -53,7 +53,7 @@ func TestIntactHashChainIsAccepted(t *testing.T) {
 }
 
 // The test flips every bit of every link, and drops, duplicates and swaps links.
-func TestEveryHashChainAlterationIsReportedAtItsLink(t *testing.T) {
+func TestHashChainVerificationNamesLinkThatWasAlteredDroppedOrSwapped(t *testing.T) {
 	const n = 5
 	expect := func(what string, links []canonical.Link, seq int64) {
 		t.Helper()
@@ -93,7 +93,7 @@ func TestEveryHashChainAlterationIsReportedAtItsLink(t *testing.T) {
 	expect("a first link that follows something", links, 1)
 }
 
-func TestCommitmentSeparatesSaltNameAndValue(t *testing.T) {
+func TestCommitmentHashDiffersForDifferentSaltOrSplitBetweenNameAndValue(t *testing.T) {
 	seen := map[[32]byte]string{}
 	for _, c := range []struct {
 		salt  byte

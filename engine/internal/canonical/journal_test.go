@@ -22,7 +22,7 @@ import (
 func init() { testenv.FixProperties(20) }
 
 // The expected frame is written by hand. It has groups inside a list, including empty ones, and an optional group.
-func TestGroupsEncodeToExpectedBytesAndReadBack(t *testing.T) {
+func TestNestedFieldGroupsEncodeToExpectedBytesAndDecodeBack(t *testing.T) {
 	w := canonical.NewWriter(nil)
 	w.Bool(5, false)
 	m := w.Begin(7)
@@ -132,7 +132,7 @@ func contents() *rapid.Generator[content] {
 	})
 }
 
-func TestReadGivesWhatWasWritten(t *testing.T) {
+func TestDecodingAndReencodingRandomFrameGivesIdenticalBytes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		b := write(contents().Draw(t, "content"))
 		c, err := read(b)
@@ -145,7 +145,7 @@ func TestReadGivesWhatWasWritten(t *testing.T) {
 	})
 }
 
-func TestNonCanonicalBytesAreRefused(t *testing.T) {
+func TestReaderRejectsMalformedOrNonCanonicalEncodings(t *testing.T) {
 	for name, b := range map[string][]byte{
 		"empty":             {},
 		"unknown version":   {2},
@@ -195,7 +195,7 @@ func FuzzReader(f *testing.F) {
 }
 
 // Decoding copies the frame once, and all decoded strings share that copy.
-func TestReadingAllocatesOnce(t *testing.T) {
+func TestDecodingFrameAllocatesAtMostOnce(t *testing.T) {
 	w := canonical.NewWriter(nil)
 	w.Text(1, "moved")
 	w.Text(2, "an officer with a name")
@@ -228,7 +228,7 @@ func TestDecodedStringsDoNotAliasInputBuffer(t *testing.T) {
 	}
 }
 
-func TestWritingAllocatesNothing(t *testing.T) {
+func TestEncodingFrameIntoExistingBufferAllocatesNothing(t *testing.T) {
 	buf := make([]byte, 0, 256)
 	var w canonical.Writer
 	at := time.UnixMicro(1).UTC()

@@ -122,7 +122,7 @@ func TestCalendarTakesEffectJustAfterTimeItWasLoaded(t *testing.T) {
 	}
 }
 
-func TestFirstCorrectedDayIgnoresClosuresAnnouncedInAdvance(t *testing.T) {
+func TestOnlyClosuresAnnouncedAfterTheFactCountAsCalendarCorrections(t *testing.T) {
 	may4, may5 := calendar.DateOf(2026, 5, 4), calendar.DateOf(2026, 5, 5)
 	ahead, afterwards := plain(t, "2", may5), plain(t, "3", may4, may5)
 	first, _ := load(t, &configlog.State{District: "d"}, file(1, 1), plain(t, "1"), start)
@@ -139,7 +139,7 @@ func TestFirstCorrectedDayIgnoresClosuresAnnouncedInAdvance(t *testing.T) {
 	}
 }
 
-func TestInvalidLoadIsRefused(t *testing.T) {
+func TestLoadingDistrictFileFailsIfBackdatedForOtherDistrictOrWithDuplicateUnit(t *testing.T) {
 	s, _ := load(t, &configlog.State{District: "d"}, file(1, 1), plain(t, "1"), start)
 	if _, err := s.RecordsForFile(file(2, 1), plain(t, "1"), nil, configlog.CommandLine, start.Add(-1)); !errors.Is(err, configlog.ErrBackdated) {
 		t.Errorf("in the past: %v", err)
@@ -212,7 +212,7 @@ func TestAlteredConfigLogRecordIsReportedAtItsPosition(t *testing.T) {
 
 // An invalid record with valid bytes and hash is reported, even if a later one of the
 // same instant corrects it.
-func TestInvalidRecordWithValidHashIsReported(t *testing.T) {
+func TestConfigLogRecordWithInvalidContentIsReportedDespiteValidHash(t *testing.T) {
 	for name, c := range map[string]struct {
 		seq   int64
 		alter func(*configlog.Record)
@@ -241,7 +241,7 @@ func TestInvalidRecordWithValidHashIsReported(t *testing.T) {
 	}
 }
 
-func TestDecodeReturnsEncodedRecord(t *testing.T) {
+func TestConfigLogRecordIsUnchangedByEncodingAndDecoding(t *testing.T) {
 	_, records := load(t, &configlog.State{District: "d"}, file(2, 1), plain(t, "1"), start)
 	for _, r := range records {
 		got, err := configlog.Decode(r.Bytes)

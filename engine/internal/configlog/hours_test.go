@@ -13,7 +13,7 @@ import (
 func init() { testenv.FixProperties(20) }
 
 // The model is an array with the hours of each day. Each change overwrites the array from its first day to the end.
-func TestChangedOfficeHoursMatchNaiveModel(t *testing.T) {
+func TestLatestOfficeHoursChangeOverridesEarlierOnesFromItsFirstDay(t *testing.T) {
 	const days = 20
 	first := calendar.DateOf(2026, 5, 4)
 	everyDay, _ := calendar.ParseWeekdays("mon-sun")

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-func TestErasingOfficerRemovesListedNameFromOldPlan(t *testing.T) {
+func TestErasingOfficerRemovesTheirNamesFromChangeDescriptionsOfOldPlan(t *testing.T) {
 	plan := Plan{Changes: []i18n.Text{
 		i18n.Verbatim("name of Lê Bình in lists: «Bình một cửa»"),
 		i18n.Verbatim("login changed for Lê Bình"),

@@ -26,7 +26,7 @@ func read(t *testing.T, value any) Input {
 	return in
 }
 
-func TestEveryValueRepresentationGivesCanonicalText(t *testing.T) {
+func TestEquivalentInputValuesOfDifferentGoTypesGiveSameText(t *testing.T) {
 	type colour string
 	for want, values := range map[string][]any{
 		"2":          {2, "2", int8(2), uint64(2), 2.0, json.Number("2"), []int{2}, []any{nil, "2", " "}},
@@ -44,7 +44,7 @@ func TestEveryValueRepresentationGivesCanonicalText(t *testing.T) {
 	}
 }
 
-func TestAnEmptyValueIsAbsent(t *testing.T) {
+func TestNilBlankOrEmptyInputValueIsTreatedAsNotGiven(t *testing.T) {
 	for _, value := range []any{nil, "", " \n", []string(nil), []any{}, []any{"", nil}, time.Time{}, calendar.Date(0)} {
 		if read(t, value).Has("x") {
 			t.Errorf("%#v is present", value)
@@ -69,7 +69,7 @@ func TestUnreadableValueGivesFieldError(t *testing.T) {
 	}
 }
 
-func TestNumbersAndTimesFitTheTypeOfTheirField(t *testing.T) {
+func TestInputNumbersAndTimesAreFormattedAccordingToFieldType(t *testing.T) {
 	earlyInHanoi := time.Date(2026, 3, 2, 1, 0, 0, 0, time.FixedZone("", 7*3600))
 	for _, c := range []struct {
 		value any
@@ -93,7 +93,7 @@ func TestNumbersAndTimesFitTheTypeOfTheirField(t *testing.T) {
 	}
 }
 
-func TestTheSizeOfAnInputIsBounded(t *testing.T) {
+func TestInputWithTooManyKeysOrOverlongKeyIsRejected(t *testing.T) {
 	many := map[string]any{}
 	for i := range maxKeys + 1 {
 		many[strconv.Itoa(i)] = i

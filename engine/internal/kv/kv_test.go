@@ -53,7 +53,7 @@ func lacking(t *testing.T, s store.Items, before []string) string {
 	return strings.Join(slices.DeleteFunc(slices.Clone(before), func(key string) bool { return slices.Contains(left, key) }), " ")
 }
 
-func TestEveryStoredKindHasATable(t *testing.T) {
+func TestEveryStoredItemKindHasDeclaredTable(t *testing.T) {
 	for _, kind := range storedKinds {
 		if _, ok := tableOf(kind); !ok {
 			t.Errorf("no table has the kind %q", kind)
@@ -82,7 +82,7 @@ func TestWriteRefusesItemOfUndeclaredKind(t *testing.T) {
 	}
 }
 
-func TestAnUnreadableItemIsCorrupt(t *testing.T) {
+func TestReadingItemWithInvalidJSONReturnsCorruptErrorNamingItem(t *testing.T) {
 	ctx, s := t.Context(), memory.New(memory.Config{})
 	must(t, Sent.PutBytes(ctx, s, "a", "case", []byte("{")))
 	_, found, getErr := Get[int](ctx, s, Sent, "a", "case")
@@ -116,7 +116,7 @@ func TestBackupsAndAuditCopiesContainOnlyPermittedTables(t *testing.T) {
 	}
 }
 
-func TestClearKeepsOneTableAndOtherDistricts(t *testing.T) {
+func TestClearDeletesAllItemsOfOneDistrictExceptThoseInExemptTable(t *testing.T) {
 	s := filled(t, "x")
 	want := slices.DeleteFunc(keys(t, s), func(key string) bool { return strings.HasPrefix(key, "a/") && key != "a/child/x" })
 	must(t, Clear(t.Context(), s, "a", Child))

@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/overlay"
 )
 
-func TestQueryNodeSharesConfigLogCacheOnlyForPresentAndNeverSharesCaseCache(t *testing.T) {
+func TestQueryNodeNeverSharesCaseCacheAndSharesConfigLogCacheUnlessQueryingPast(t *testing.T) {
 	n := New(Config{Store: memory.New(memory.Config{}), LocalNow: time.Now})
 	for _, isPast := range []bool{false, true} {
 		query := n.Over(overlay.NewOverlay(n.Store, time.Now(), isPast), isPast)

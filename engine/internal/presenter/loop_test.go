@@ -6,7 +6,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-func TestOnlyPingPongFindingsCountAsLooping(t *testing.T) {
+func TestIsLoopingIsTrueOnlyForGroupsWithBackAndForthFinding(t *testing.T) {
 	for found, want := range map[string]bool{
 		"passed-on": false, "idle overdue": false,
 		"passed-on ping-pong": true, "ping-pong-officers": true,

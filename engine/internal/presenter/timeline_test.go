@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestTimelineSegmentKindDependsOnKindOfWait(t *testing.T) {
+func TestTimelineShowsWaitForApplicantOrDateAsPausedAndWaitForRelatedCaseAsWaiting(t *testing.T) {
 	for wait, want := range map[procedure.WaitsFor]view.SegmentKind{
 		journal.WaitSuspended:       view.SegmentPaused,
 		procedure.WaitsForApplicant: view.SegmentPaused,

@@ -383,7 +383,7 @@ func sampled[T any](lists ...[]T) (sample []T) {
 }
 
 // On PostgreSQL, only the first element of attacks, frauds and acts is played, unless MOTCUA_REWRITES is set.
-func TestEachAttackIsCaughtAndItsHonestCounterpartPasses(t *testing.T) {
+func TestEachAttackIsDetectedByAuditWhileSameActionDoneHonestlyPasses(t *testing.T) {
 	for name, newDatabase := range map[string]func(*testing.T) *database{"SQLite": newSQLite, "PostgreSQL": newPostgres} {
 		t.Run(name, func(t *testing.T) {
 			db, scratch := newDatabase(t), newDatabase(t)

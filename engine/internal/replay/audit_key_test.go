@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/internal/testcity"
 )
 
-func TestAuditDetectsDeletedMarkerThatDistrictUsesKeys(t *testing.T) {
+func TestAuditDetectsDeletionOfMarkerThatDistrictHasCasesWithExternalKeys(t *testing.T) {
 	c := testcity.NewCity(t, newSQLite(t).open(t), nil)
 	o := testcity.PermitOpening("")
 	o.Key = "PP-1"

@@ -12,7 +12,7 @@ import (
 
 // The opening is forged to come from a case of another district. The audit always fails, but it reports a missing
 // consent only if the district had given none.
-func TestAuditChecksConsentToCaseFromAnotherDistrict(t *testing.T) {
+func TestAuditReportsMissingConsentOnlyIfDistrictDidNotAcceptRequestsFromSender(t *testing.T) {
 	const town = "language: 1\ndistrict: town\nprovince: delta\ncalendar: vietnam\nunits: {desk: {title: Desk}}\nroles: {}"
 	for name, x := range map[string]struct {
 		sender, consent string

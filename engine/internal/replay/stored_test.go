@@ -47,7 +47,7 @@ func wantDeclared(t *testing.T, names []string) {
 	}
 }
 
-func TestEveryColumnAndItemKindIsClassifiedForAudit(t *testing.T) {
+func TestEveryDatabaseColumnAndStoredItemKindIsDeclaredSealedDerivedOrOperational(t *testing.T) {
 	t.Run("items", func(t *testing.T) {
 		source, err := os.ReadFile("../kv/tables.go")
 		must(t, err)

@@ -14,7 +14,7 @@ import (
 )
 
 // The operator knows the seed, and wants the case "late" out of the samples.
-func TestTamperingWithDatabaseLeavesAuditSampleUnchangedOrCausesError(t *testing.T) {
+func TestDatabaseTamperingCannotSilentlyChangeWhichCasesAreSampledForAudit(t *testing.T) {
 	late := fmt.Sprintf("case_id = x'%x'", [16]byte(uuid.MustParse(id("late"))))
 	for _, x := range []struct {
 		statement string

@@ -72,7 +72,7 @@ func wardOfManyProcedures(t *testing.T) *ward {
 	return w
 }
 
-func TestTheAuditOfACaseVerifiesTheDefinitionsThatItUses(t *testing.T) {
+func TestSingleCaseAuditDetectsAlteredProcedureDefinitionOnlyIfCaseUsesIt(t *testing.T) {
 	for version, isUsed := range map[string]bool{
 		"permit@1": true, "permit@2": true, "part@1": true, "supplier@1": true, "twin@1": true, "other@1": false,
 	} {

@@ -95,7 +95,7 @@ func alteredFiles(t testing.TB, file []byte) map[string][]byte {
 	return all
 }
 
-func TestVerifyAcceptsProofAndRejectsEveryAlteration(t *testing.T) {
+func TestVerifyProofAcceptsGenuineCaseProofAndRejectsAlteredOnes(t *testing.T) {
 	w, doc := proved(t)
 	file := marshal(t, doc)
 	v, err := audit.VerifyProof(file, w.checkpoints)
@@ -144,7 +144,7 @@ func inOlderFormat(t testing.TB, p auditview.CaseProof) []byte {
 	return marshal(t, p)
 }
 
-func TestAnOlderProofIsNotCalledForged(t *testing.T) {
+func TestVerifyProofOfOlderFormatGivesNoVerdictAndNamesReleaseToUse(t *testing.T) {
 	w, doc := proved(t)
 	v, err := audit.VerifyProof(inOlderFormat(t, doc), w.checkpoints)
 	if !errors.Is(err, errs.ErrInvalid) || !strings.Contains(err.Error(), "motcua "+store.LastIncompatibleRelease) {

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-func TestExternalCasesAreRemovedOnlyAfterConfirmation(t *testing.T) {
+func TestUpgradeDeletesLegacyExternalCasesOnlyAfterConfirmation(t *testing.T) {
 	for _, b := range backends {
 		t.Run(b.name, func(t *testing.T) {
 			f := loadFixture(t, filepath.Join("testdata/0.4.0", b.name), b)

@@ -54,7 +54,7 @@ func (f fixture) replayUnchanged(t *testing.T, s store.Store) error {
 	return err
 }
 
-func TestReplayFailsOnAChangedFixture(t *testing.T) {
+func TestReplayCheckFailsIfFixturesJournalAttachmentsOrCheckpointsAreAltered(t *testing.T) {
 	dir := fresh(t, sqliteBackend)
 	execute := func(statement string) func(*testing.T, *fixture) {
 		return func(t *testing.T, f *fixture) {

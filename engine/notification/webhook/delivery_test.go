@@ -139,7 +139,7 @@ func TestOneEventThatBreaksAReceiverHoldsUpNoOther(t *testing.T) {
 	r.take(t, "opened")
 }
 
-func TestARejectedEventIsKeptAndHoldsUpNothing(t *testing.T) {
+func TestEventRejectedByReceiverIsKeptForRetryAndDoesNotBlockLaterEvents(t *testing.T) {
 	r := &receiver{answer: func(p post) error {
 		if p.Type == "case.opened" {
 			return &errs.RejectedError{Err: errors.New("unknown type")}
@@ -227,7 +227,7 @@ func TestAWebhookIsSuspendedWhenItsAuthorLeaves(t *testing.T) {
 	}
 }
 
-func TestReceiverIsNotifiedOfRestoreFirst(t *testing.T) {
+func TestAfterBackupRestoreReceiverGetsNewEpochPostBeforeAnyCasePost(t *testing.T) {
 	r := new(receiver)
 	c := postingCity(t, VirtualCity(t).Store, r)
 	addWebhook(c)

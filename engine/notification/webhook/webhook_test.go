@@ -61,7 +61,7 @@ func addWebhook(c *City, procedures ...string) webhook.Webhook {
 }
 
 // The command line adds, retries and removes a webhook; a running server posts.
-func TestAWebhookTakesEffectInARunningServer(t *testing.T) {
+func TestRunningServerPostsToWebhookAddedByAnotherProcessWithoutRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(Monday))
 		ctx, box, log := t.Context(), new(postbox), new(strings.Builder)

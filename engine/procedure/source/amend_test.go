@@ -209,7 +209,7 @@ func TestAmendDropsAndReportsEditedTimeLimitOfRemovedDistrictClass(t *testing.T)
 }
 
 // The event name "withdraw" is reserved, so the event of the step "withdraw" is called withdraw_done.
-func TestAmendReportsSeparationOfDutiesRuleLostWithStepNamedWithdraw(t *testing.T) {
+func TestAmendReportsLostNotByRuleWhenDroppedStepHasReservedNameWithdraw(t *testing.T) {
 	dropped := pair{key: &node{text: "withdraw"}, value: &node{}}
 	signing := &node{}
 	signing.putList("not_by", []string{"withdraw_done"}, true)
@@ -222,7 +222,7 @@ func TestAmendReportsSeparationOfDutiesRuleLostWithStepNamedWithdraw(t *testing.
 	}
 }
 
-func TestAnnexKeyAffectsNoHash(t *testing.T) {
+func TestAnnexSectionOfProcedureFileChangesNeitherRulesHashNorTextsHash(t *testing.T) {
 	bare, _, _ := strings.Cut(imported, "annex:")
 	with, definition, diags := Procedure("", []byte(imported), nil)
 	without, _, _ := Procedure("", []byte(bare), nil)

@@ -97,7 +97,7 @@ func TestBrokenDefinitionsGiveExpectedDiagnostics(t *testing.T) {
 	}
 }
 
-func TestBaseOfBrokenFixturesLintsClean(t *testing.T) {
+func TestValidProcedureFromWhichBrokenFixturesDeriveHasNoDiagnostics(t *testing.T) {
 	b, err := os.ReadFile("../../../procedures/testdata/base.yaml")
 	if err != nil {
 		t.Fatal(err)

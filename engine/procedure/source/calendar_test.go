@@ -52,7 +52,7 @@ func TestCalendarParsesZoneHoursAndClosures(t *testing.T) {
 	}
 }
 
-func TestRollForwardDefaultDependsOnZone(t *testing.T) {
+func TestCalendarRollsDueDatesForwardByDefaultUnlessItNamesNonVietnameseTimeZone(t *testing.T) {
 	for keys, want := range map[string]bool{
 		`offset: "+01:00"`: true, "zone: Asia/Ho_Chi_Minh": true, "zone: Asia/Bangkok": false,
 		"zone: Europe/Berlin\nroll_forward: true": true, "offset: \"+07:00\"\nroll_forward: false": false,

@@ -85,7 +85,7 @@ func TestWriteCellsChangesOnlyTheGivenValues(t *testing.T) {
 	}
 }
 
-func TestFileWithYAMLErrorHasNoCells(t *testing.T) {
+func TestReadCellsReturnsNilAndWriteCellsChangesNothingIfYAMLHasDuplicateKey(t *testing.T) {
 	text := append(loadShipped(t, "first-complaint"), "fee: twice\n"...)
 	if source.ReadCells(text, i18n.EN) != nil {
 		t.Error("a file with a repeated key has cells")

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-func TestAFormattedDistrictIsReadBack(t *testing.T) {
+func TestFormattingAndReparsingDistrictFileGivesSameDistrict(t *testing.T) {
 	paths, _ := filepath.Glob("../../../procedures/districts/*.yaml")
 	for _, path := range append(paths, "../../../procedures/testdata/district.yaml") {
 		b, err := os.ReadFile(path)

@@ -137,7 +137,7 @@ procedures: {sample: {version: 1, within: {legal: 3 working days}}}
 
 // A new binding needs officers, but one in force may lose them. A unit can be removed only if
 // it has a successor.
-func TestNewBindingNeedsOfficersAndRemovedUnitNeedsSuccessor(t *testing.T) {
+func TestDistrictCheckRequiresOfficersForNewlyAssignedRoleAndSuccessorForRemovedUnit(t *testing.T) {
 	b, err := os.ReadFile("../../../procedures/testdata/base.yaml")
 	if err != nil {
 		t.Fatal(err)

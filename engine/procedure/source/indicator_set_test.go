@@ -61,7 +61,7 @@ func TestShippedIndicatorSetsValidate(t *testing.T) {
 }
 
 // The schema lists every detector and reading, for editors to offer. -update rewrites it.
-func TestSchemaListsEveryDetector(t *testing.T) {
+func TestIndicatorSetJSONSchemaListsEveryDetectorAndReadingName(t *testing.T) {
 	path := "../../../procedures/" + indicatorSetSchema
 	b, err := os.ReadFile(path)
 	if err != nil {

@@ -195,7 +195,7 @@ func TestInvalidFormKeysAreReported(t *testing.T) {
 	}
 }
 
-func TestLintChecksApplicantInputsAndIssuedDocuments(t *testing.T) {
+func TestLintReportsTimeLimitsApplicantCouldChooseAndDocumentsApplicantCannotSee(t *testing.T) {
 	const (
 		ifUrgent  = "[{when: data.urgent, within: 1 day}, 30 days]"
 		asPayment = "task: fee\n    within: 30 days"
@@ -229,7 +229,7 @@ func TestLintChecksApplicantInputsAndIssuedDocuments(t *testing.T) {
 	}
 }
 
-func TestLintTracksApplicantValueThroughChildProcedures(t *testing.T) {
+func TestLintReportsApplicantValueThatSetsTimeLimitAcrossParentAndChildProcedures(t *testing.T) {
 	const (
 		ifUrgent = "[{when: has(data.urgent) && data.urgent, within: 1 day}, 5 days]"
 		survey   = `language: 1
@@ -293,7 +293,7 @@ func TestFeeFieldIsOptionalAtOpeningInShortFormProcedure(t *testing.T) {
 	}
 }
 
-func TestTemplateDraftDocumentNeedNotBeIssued(t *testing.T) {
+func TestLintForUnissuedDocumentsExemptsTemplatesBuiltInDraftDocument(t *testing.T) {
 	file := edited(t, well, "Check, decides: true}", `Check}
   pay: {waits_for: applicant, duty: Pay}
   sign: {owner: signer, duty: Sign, decides: true}`)

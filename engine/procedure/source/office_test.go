@@ -130,7 +130,7 @@ func TestRunOfStepsAtAnotherOfficeGeneratesChildProcedure(t *testing.T) {
 	}
 }
 
-func TestNonDeadlineTimerIsNotUsedAsRequestLimit(t *testing.T) {
+func TestRequestToAnotherOfficeNeverTakesItsTimeLimitFromNonDeadlineTimer(t *testing.T) {
 	noLimit := []string{"within: 3 working days", "within: It is not counted"}
 	const legal, warns = "  legal: {", "warn_at: 1 working day before"
 
@@ -176,7 +176,7 @@ func TestGeneratedProceduresForOtherOfficesAndAdviceMatchGoldenFile(t *testing.T
 	}
 }
 
-func TestAdvisoryOpinionReceivesAllFieldsAndDocuments(t *testing.T) {
+func TestGeneratedAdviceRequestTakesEveryFieldAndDocumentOfCaseAsOptionalInput(t *testing.T) {
 	m := soundExtract(t, "application: Đơn", "opinion: Đơn", "[application,", "[opinion,")
 	advisory := m.Request(procedure.AdvisoryRequest)
 	if !advisory.IsAdvisory() || !advisory.IsOpinion() || advisory.Name != m.Advisory().Procedure {
@@ -195,7 +195,7 @@ func TestAdvisoryOpinionReceivesAllFieldsAndDocuments(t *testing.T) {
 	}
 }
 
-func TestEveryShippedProcedureDerivesItsAdvisoryOpinion(t *testing.T) {
+func TestEveryNonConfidentialShippedProcedureHasGeneratedAdviceRequest(t *testing.T) {
 	files := shipped(t)
 	for name, file := range files {
 		m, _, _ := Procedure(name, file, lookupIn(files))
@@ -205,7 +205,7 @@ func TestEveryShippedProcedureDerivesItsAdvisoryOpinion(t *testing.T) {
 	}
 }
 
-func TestOfficeChangesAffectExpectedHashes(t *testing.T) {
+func TestEditingStepsAtAnotherOfficeChangesRulesHashUnlessOnlyStepWordingChanges(t *testing.T) {
 	const surveyed = "      surveyed: {title: Đã đo | Surveyed, needs: [record, area], to: at_archive}\n"
 	before := soundExtract(t)
 	for _, c := range []struct {
@@ -237,7 +237,7 @@ func TestOfficeChangesAffectExpectedHashes(t *testing.T) {
 	}
 }
 
-func TestRenamingStateRenamesItsChildRequestOnlyInCopy(t *testing.T) {
+func TestWithStatesRenamedRenamesChildRequestInCopyAndLeavesOriginalUnchanged(t *testing.T) {
 	m := soundExtract(t)
 	renamed := m.WithStatesRenamed(func(name string) string { return strings.Replace(name, "at_ward", "survey", 1) })
 	if got := renamed.State("survey").Request().Name + " " + m.State("at_ward").Request().Name; got != "survey at_ward" {

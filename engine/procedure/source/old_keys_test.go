@@ -72,7 +72,7 @@ func TestDeprecatedAndCurrentNameOfKeyTogetherAreReportedAsDuplicate(t *testing.
 	}
 }
 
-func TestCellsEditAFileWithOldKeys(t *testing.T) {
+func TestWriteCellsAppliesEditAndConvertsDeprecatedKeysToCurrentNames(t *testing.T) {
 	current := baseProcedure(t)
 	old := []byte(withOldKeys(current))
 	if cells := ReadCells(old, i18n.EN); cells == nil || len(cells.Timers) != 1 {

@@ -189,7 +189,7 @@ func TestStepTimeLimitsAreComputedSeparatelyForEachDistrictClass(t *testing.T) {
 	}
 }
 
-func TestInvalidOfficesWaitsAndClassesAreReported(t *testing.T) {
+func TestStepWithUnknownOfficeOrDistrictClassOrInvalidWaitGivesOneError(t *testing.T) {
 	for keys, want := range map[string]string{
 		"at: lnad":        "steps.s2.at: C03",
 		"within: 1 ngày":  "steps.s2.owner: C04",

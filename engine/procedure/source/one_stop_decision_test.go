@@ -154,7 +154,7 @@ func TestDecidingStepMayFollowSignatureStepWithoutIssuingDocumentEarly(t *testin
 	}
 }
 
-func TestTemplateGeneratesTransitionsAroundDecidingStep(t *testing.T) {
+func TestTemplateDerivesResultRefusalAndSendBackTransitionsFromPositionOfDecidingStep(t *testing.T) {
 	const outside = "signer@bo, waits_for: agency"
 	for _, x := range []struct {
 		owners []string

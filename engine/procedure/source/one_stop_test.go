@@ -76,7 +76,7 @@ func TestResultIsIssuedByDecidingStepEvenIfSignerStepComesEarlier(t *testing.T) 
 	}
 }
 
-func TestSendingBackDraftRefusalSkipsNoUnvisitedStep(t *testing.T) {
+func TestDraftRefusalIsSentBackToLaterExaminingStepOnlyIfCaseHasVisitedIt(t *testing.T) {
 	for want, table := range map[string][]string{
 		"s3 if visits.s3 > 0, s1": {"owner: officer", "owner: officer@thue, waits_for: agency", "owner: officer", "owner: signer" + decides},
 		"s1":                      {"owner: one_stop", "owner: signer" + decides},

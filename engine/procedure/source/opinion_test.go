@@ -36,7 +36,7 @@ func TestGeneratedOpinionRequestProceduresMatchGoldenFile(t *testing.T) {
 	}
 }
 
-func TestInvalidOpinionIsReported(t *testing.T) {
+func TestInvalidDeclarationOfOpinionRequestToAnotherOfficeGivesDiagnostic(t *testing.T) {
 	const (
 		road = "{at: head@roads, within: 1 month}"
 		path = "states.consult.opens.main_road"

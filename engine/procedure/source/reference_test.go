@@ -29,7 +29,7 @@ func example(t *testing.T, heading string) string {
 	return file
 }
 
-func TestTheReferenceHasExactlyTheKeysOfTheParser(t *testing.T) {
+func TestLanguageReferenceListsExactlyTheKeysThatParserAccepts(t *testing.T) {
 	header := headerKeys(&procedure.Definition{})
 	for heading, m := range map[string]mapping{
 		"At the top of any file": header, "At the top of a long file": sections[0].mapping[len(header):],
@@ -51,7 +51,7 @@ func TestTheReferenceHasExactlyTheKeysOfTheParser(t *testing.T) {
 }
 
 // For each check, the reference gives a change to a valid file. That change must trigger the check.
-func TestReferenceExamplesTriggerTheirChecks(t *testing.T) {
+func TestEachMistakeShownInLanguageReferenceTriggersItsDocumentedDiagnostic(t *testing.T) {
 	lookup := lookupIn(shipped(t))
 	permit := example(t, "The long form")
 	change := regexp.MustCompile("`([^`]*)` → `([^`]*)`(?: and a new line `([^`]*)`)?")

@@ -196,7 +196,7 @@ func TestCatalogueValidatesAgainstSchema(t *testing.T) {
 	}
 }
 
-func TestTheSchemaRefusesWhatIsStructurallyBroken(t *testing.T) {
+func TestProcedureJSONSchemaRejectsStructurallyInvalidProcedureFiles(t *testing.T) {
 	// A schema cannot catch these: they need a comparison across the file, or the file has no
 	// tree.
 	beyond := map[string]bool{

@@ -57,7 +57,7 @@ func table(total string, limits ...string) string {
 	return text + "within: " + total + "\n"
 }
 
-func TestStepsCountInOfficeHours(t *testing.T) {
+func TestShortFormStepTimeLimitsAreConvertedToWorkingHoursAtEightPerDay(t *testing.T) {
 	for _, x := range []struct{ total, step, want string }{
 		{"10 ngày làm việc", "07 ngày", "56 working hours"},
 		{"10 ngày làm việc", "1,5 ngày", "12 working hours"},
@@ -101,7 +101,7 @@ func TestPublishedStepTimesCompileEvenIfTheyExceedTotal(t *testing.T) {
 	}
 }
 
-func TestDiagnosticsPointAtShortFile(t *testing.T) {
+func TestShortFormDiagnosticsGiveLineAndColumnInOriginalFileNotInExpansion(t *testing.T) {
 	good := string(readFile(t, shortFolder+"/plain.yaml"))
 	for _, x := range []struct{ old, new, want string }{
 		{"one-stop-3", "one-stop-4", "7:1 follows: C04"},

@@ -43,7 +43,7 @@ func TestCommonMistakesInShortFileGiveWarnings(t *testing.T) {
 	}
 }
 
-func TestStartersAndExamplesAvoidCommonMistakes(t *testing.T) {
+func TestStarterProcedureFilesAndReferenceExampleHaveNoLintDiagnostics(t *testing.T) {
 	files := []string{example(t, "Other offices, waits and intermediate results")}
 	for _, name := range []string{"procedure.en.yaml", "procedure.vi.yaml"} {
 		starter := readFile(t, "../../../procedures/skeletons/"+name)

@@ -10,7 +10,7 @@ func permitWithTimer(t *testing.T, keys string) string {
 	return strings.Replace(example(t, "The long form"), "starts: [check]", keys, 1)
 }
 
-func TestTheKeysOfATimerAreHashedAndFormatted(t *testing.T) {
+func TestTimerOptionsChangeRulesHashAndSurviveFormatting(t *testing.T) {
 	keysByHash := map[string]string{}
 	for _, keys := range []string{"", "due_at: midnight", "roll_forward: true", "starts: [verify]"} {
 		m, def, diags := Procedure("", []byte(permitWithTimer(t, keys)), nil)

@@ -108,7 +108,7 @@ func linearize(t *testing.T, fault string, every int) []string {
 	return Check{Run: func(t testing.TB, s store.Store) { wantLinearizable(t, runCallers(t, s)) }}.Failures(t, s)
 }
 
-func TestAStoreThatAnswersOutOfOrderIsCaught(t *testing.T) {
+func TestLinearizabilityCheckDetectsStoreWithStaleReadsOrLostWrites(t *testing.T) {
 	if failures := linearize(t, "", 1); len(failures) > 0 {
 		t.Fatalf("the store without a fault: %q", failures)
 	}

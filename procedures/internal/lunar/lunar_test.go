@@ -78,7 +78,7 @@ func TestLunarDatesAreConsecutive(t *testing.T) {
 	}
 }
 
-func TestProposeRefusesUnsupportedYears(t *testing.T) {
+func TestProposeReturnsNoHolidaysForYearsOutsideSupportedRange(t *testing.T) {
 	for _, year := range []int{1899, 2020, 2101} {
 		if _, ok := lunar.Propose(year); ok {
 			t.Errorf("%d has a proposal", year)

@@ -35,7 +35,7 @@ func FuzzReadClosures(f *testing.F) {
 	})
 }
 
-func TestDaysOffAreParsedInDateOrderOfCalendar(t *testing.T) {
+func TestTypedDaysOffAreParsedInCalendarsDayFirstMonthFirstOrYearFirstFormat(t *testing.T) {
 	closed := []calendar.Closure{
 		{Date: calendar.DateOf(2027, 7, 4), Title: i18n.Verbatim("Fair")},
 		{Date: calendar.DateOf(2027, 7, 5), Title: i18n.Verbatim("Fair")},

@@ -34,7 +34,7 @@ var pastedStaff = []struct{ name, pasted, want, skipped string }{
 	{"in English", "Department\tName\tJob title\nDesk\tAnn O'Neil\tHead", "Ann O'Neil|Desk|Head|", ""},
 }
 
-func TestStaffIsReadFromASpreadsheet(t *testing.T) {
+func TestPastedStaffSpreadsheetIsParsedIntoNameUnitJobTitleAndEmail(t *testing.T) {
 	for _, c := range pastedStaff {
 		rows, skipped := parseStaff(c.pasted)
 		var got []string

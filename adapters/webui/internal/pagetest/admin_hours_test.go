@@ -80,7 +80,7 @@ func TestWardSetupFormSavesOfficeHoursAndContactDetails(t *testing.T) {
 	}
 }
 
-func TestHoursAndUnitFormsPassBrowserChecks(t *testing.T) {
+func TestOfficeHoursAndUnitFormsHaveNoAccessibilityViolationsOrOverflow(t *testing.T) {
 	act, _ := newAdministered(t)
 	b, site := act.browse(new("khoa"))
 	b.Scripts(false)

@@ -129,7 +129,7 @@ func TestAdminPagesRequireAdministrator(t *testing.T) {
 	}
 }
 
-func TestAdminChangePreviewsAffectedCases(t *testing.T) {
+func TestPreviewOfClosureAbsenceDepartureOrUnitMergerListsAffectedCases(t *testing.T) {
 	act, number := newAdministered(t)
 	act.change("/admin/closure", url.Values{"date": {"17/11/2026"}, "reason": {"Bão"}}, "1 hồ sơ đang giải quyết", number, "18/11/2026", "19/11/2026")
 	act.change("/admin/reopening?date=2026-11-17", url.Values{}, number)
@@ -239,7 +239,7 @@ func TestScheduledAdminChangeTakesEffectOnItsDate(t *testing.T) {
 	act.expectFile("no binh", "oanh", "Bão")
 }
 
-func TestMistakesOfAnAdministratorAreExplained(t *testing.T) {
+func TestAdminFormsRejectInvalidInputWithExplanationAndLeaveDistrictUnchanged(t *testing.T) {
 	act, _ := newAdministered(t)
 	before := act.districtFile()
 	for _, x := range []struct{ address, form, want string }{
@@ -267,7 +267,7 @@ func TestMistakesOfAnAdministratorAreExplained(t *testing.T) {
 	}
 }
 
-func TestATokenIsIssuedAndRevoked(t *testing.T) {
+func TestAdministratorCanIssueAndRevokeAPIToken(t *testing.T) {
 	act, _ := newAdministered(t)
 	page := act.post("khoa", "/admin/tokens", url.Values{"name": {"portal"}, "for": {"applicants"}, "procedures": {"permit"}})
 	act.expect(page, http.StatusOK, "<code>xa-a.", "thủ tục Cấp giấy phép; làm thay người nộp")
@@ -276,7 +276,7 @@ func TestATokenIsIssuedAndRevoked(t *testing.T) {
 	act.expect(act.get("lan", "/admin/tokens"), http.StatusOK, "Chưa có.")
 }
 
-func TestAWebhookIsAddedChangedAndRemoved(t *testing.T) {
+func TestAdministratorCanAddEditAndRemoveWebhook(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.expect(act.post("khoa", "/admin/webhooks", url.Values{"url": {"ftp://portal.example"}}), http.StatusUnprocessableEntity, `value="ftp://portal.example"`)
 	page := act.post("khoa", "/admin/webhooks", url.Values{"url": {"https://portal.example/in"}, "procedures": {"permit"}})
@@ -333,7 +333,7 @@ func TestWardAdminTasksWorkInBrowserWithoutJavaScript(t *testing.T) {
 	act.expectFile("announced: [2027]", `{date: "2027-02-12", title: Tết Nguyên đán | Lunar New Year}`, `for: "2027-02-12"`)
 }
 
-func TestCalendarYearFormPreservesConcurrentChanges(t *testing.T) {
+func TestSavingYearlyDaysOffFormKeepsChangesMadeSinceFormWasOpened(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.change("/admin/closure", url.Values{"date": {"2027-01-06"}, "reason": {"Bão"}})
 	act.change("/admin/closure", url.Values{"date": {"2027-01-12"}, "reason": {"Lũ"}})

@@ -16,7 +16,7 @@ var permitWithDraft = strings.NewReplacer(
 ).Replace(permit)
 
 // Supplying the document must not require any other document again.
-func TestDocumentRequestedInFreeTextCanBeSupplied(t *testing.T) {
+func TestClerkCanRequestUnlistedDocumentsByNameAndRecordThemAsSupplied(t *testing.T) {
 	p := newFixtureWith(t, permitWithDraft)
 	p.expect(p.get("an", "/reception?procedure=permit"), http.StatusOK, `name="document.drawing" type="file" multiple`, `name="paper.drawing"`)
 	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{

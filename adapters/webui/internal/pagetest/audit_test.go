@@ -20,7 +20,7 @@ func (p *fixture) audit(who, address string) response {
 }
 
 // An auditor or a head can audit the journal and gets the result in words.
-func TestJournalIsAuditedFromThePage(t *testing.T) {
+func TestAuditPageLetsAuditorOrUnitHeadVerifyJournalAndReportsTampering(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.fileCase("Lê Văn Tám")
@@ -52,7 +52,7 @@ func TestJournalIsAuditedFromThePage(t *testing.T) {
 }
 
 // Every page shows the lost period for a week after the restore. The audit page shows it permanently.
-func TestPagesReportPeriodLostInRestore(t *testing.T) {
+func TestDataLossNoticeAfterBackupRestoreExpiresOnHomePageButStaysOnAuditPage(t *testing.T) {
 	p := newFixture(t)
 	if _, err := backup.BeginEpoch(t.Context(), p.Engine, "xa-a"); err != nil {
 		t.Fatal(err)
@@ -84,7 +84,7 @@ func TestInspectorCanDrawSampleOfCases(t *testing.T) {
 	p.expect(p.get("an", address+"&from=soon"), http.StatusUnprocessableEntity)
 }
 
-func TestReplayLinksKeepHistoryViewOpen(t *testing.T) {
+func TestPreviousAndNextJournalEntryLinksKeepCaseHistoryOpen(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileForSignature(1)[0]
 	act.transition(number, "chi", "send_back")

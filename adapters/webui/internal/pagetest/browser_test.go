@@ -149,7 +149,7 @@ func (f framed) WriteHeader(status int) {
 }
 
 // axe-core finds no violation of WCAG 2.2 AA on any page.
-func TestConsoleIsAccessible(t *testing.T) {
+func TestConsolePagesHaveNoWCAGViolationsFoundByAxe(t *testing.T) {
 	axe := browsertest.FromNPM(t, "axe-core", "axe.min.js")
 	p := newFixture(t)
 	number := p.fileCase("Lê Văn Tám")

@@ -141,7 +141,7 @@ func TestBackdatedReceptionUsesFormOfProcedureVersionInForceAtTimeOfReceipt(t *t
 	p.expect(p.get("an", "/cases/"+number+"?do="+engine.Decline), http.StatusOK, "phiên bản áp dụng khi thời điểm nhận đã khai không được chấp nhận")
 }
 
-func TestReceptionTakesADossierOfAnAbolishedProcedure(t *testing.T) {
+func TestReceptionAcceptsApplicationForWithdrawnProcedureIfBackdatedBeforeWithdrawal(t *testing.T) {
 	p := newFixture(t)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 1)))
 	_, err := admin.For(p.Operator()).Adopt(t.Context(), admin.Adoption{Procedure: "permit", Withdraw: true})

@@ -101,7 +101,7 @@ func TestBusinessRegistrationCasesCanBeExportedToExcelAndFoundByBusinessName(t *
 // and has not been submitted.
 const unsubmitted = "|16/11/2026||Kiểm tra, trình ký|"
 
-func TestDownloadMarksHiddenAndErasedValues(t *testing.T) {
+func TestCaseListExportShowsPlaceholdersForErasedValuesAndThoseUserMayNotRead(t *testing.T) {
 	act := newFixture(t)
 	kept, erased := act.fileCase("Trần Thị Nở"), act.fileCase("Lê Văn Tám")
 	_, err := act.in("xa-a").Do(t.Context(), kept, engine.Command{Event: "measure", Actor: "an", Input: map[string]any{"floors": 3}})
@@ -121,7 +121,7 @@ func TestDownloadMarksHiddenAndErasedValues(t *testing.T) {
 		kept+unsubmitted+"(không được xem)|(không được xem)|3", erased+"|16/11/2026||Đã rút|(không được xem)|(không được xem)")
 }
 
-func TestDownloadKeepsFormulasAndLeadingZerosAsText(t *testing.T) {
+func TestCaseListExportKeepsFormulasAndLeadingZerosAsText(t *testing.T) {
 	act := newFixture(t)
 	const formula = `=HYPERLINK("http://example.org")`
 	first, second := act.fileCase(formula), act.fileCase("001099000123")
@@ -129,7 +129,7 @@ func TestDownloadKeepsFormulasAndLeadingZerosAsText(t *testing.T) {
 		first+unsubmitted+formula+"|"+formula, second+unsubmitted+"001099000123|001099000123")
 }
 
-func TestDownloadHasNoCaseOfAnotherWard(t *testing.T) {
+func TestCaseListExportExcludesCasesOfOtherWards(t *testing.T) {
 	act := newProvince(t, 2)
 	number := act.fileCase("Trần Thị Nở")
 	act.expectDownload("xa-2:an", "procedure=permit")
@@ -142,7 +142,7 @@ func TestDownloadHasNoCaseOfAnotherWard(t *testing.T) {
 	act.expect(act.get("", "/cases.xlsx?procedure=permit"), http.StatusSeeOther)
 }
 
-func TestDownloadOmitsConfidentialCasesEvenForTheirReaders(t *testing.T) {
+func TestCaseListExportOmitsConfidentialCasesEvenForUsersWhoMayReadThem(t *testing.T) {
 	act := newFixture(t)
 	public := act.fileCase("Trần Thị Nở")
 	act.adoptPermit("roles:", "confidential: true\nroles:", "data:\n", "data:\n  accused: {type: string, title: Người bị tố cáo}\n")
@@ -152,7 +152,7 @@ func TestDownloadOmitsConfidentialCasesEvenForTheirReaders(t *testing.T) {
 	act.expectDownload("an", "procedure=permit", public+unsubmitted+"Trần Thị Nở|Trần Thị Nở")
 }
 
-func TestDownloadHasOneColumnForEachFieldAcrossVersions(t *testing.T) {
+func TestCaseListExportHasOneColumnPerFormFieldAcrossProcedureVersions(t *testing.T) {
 	act := newFixture(t)
 	older := act.fileCase("Trần Thị Nở")
 	act.transition(older, "an", "submit")

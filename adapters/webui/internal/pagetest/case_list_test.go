@@ -152,7 +152,7 @@ func TestCaseListFilterChipRemovesItsFilterAndColumnHeadingTogglesSortOrder(t *t
 	}
 }
 
-func TestRemovingPeriodFilterKeepsFiltersThatAnotherPeriodFilterUses(t *testing.T) {
+func TestRemovingDateFilterFromCaseListDropsDependentFiltersUnlessAnotherNeedsThem(t *testing.T) {
 	p, _ := newBusyWard(t)
 	for query, want := range map[string]string{
 		"worked_in=2026-11&step=sign&sent_back=true":                  "/cases",
@@ -201,7 +201,7 @@ func TestCaseListCanBeFilteredInBrowser(t *testing.T) {
 	b.Expect("2 cases")
 }
 
-func TestProvinceFiltersAListByWard(t *testing.T) {
+func TestCaseListOffersWardFilterToProvinceAdministrator(t *testing.T) {
 	act := newProvince(t, 2)
 	const overdue = "/cases?result_overdue=true"
 	act.expect(act.get(jurist, overdue), http.StatusOK, `<select name="district"`, `<option value="xa-2">`)

@@ -64,7 +64,7 @@ func TestDelayFindingOffersApologyLinkToAssigneeAndExplanationRequestToUnitHead(
 	p.expect(p.get("binh", address), http.StatusOK, `id="question"`, "Chưa có giải trình của Lê Thị Bình")
 }
 
-func TestAMistypedApologyIsCorrectedAndPrintedAgain(t *testing.T) {
+func TestCorrectingPromisedDateOffersReprintOfApologyLetterWithNewDate(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer(
 		"starts: [sign]", "starts: [examine]",
 		"data:\n", "data:\n  promised: {type: date, title: Ngày hẹn lại | New date}\n",

@@ -73,7 +73,7 @@ func TestTimelineStartsNewBarOnHandoverWaitOrSuspensionButNotOnClaim(t *testing.
 // The leaders' time budget is the limit of their first state visit, from Monday at 10:00 to Tuesday's close: 14 hours.
 // They used two on Monday, so their time runs out on Wednesday at 14:00. In all they use 42 hours, because 24 November
 // is a holiday. Chi was the assignee in every visit, so the whole overrun of 28 hours is hers.
-func TestTimelineShowsLoopAndWhoCausedDelay(t *testing.T) {
+func TestTimelineShowsRepeatedSendBacksAndNamesOfficerWhoCausedDelay(t *testing.T) {
 	act := newFixture(t)
 	number := act.fileCase("Trần Thị Nở")
 	for _, round := range [][2]int{{1, 2}, {5, 6}, {24, 216}} {
@@ -116,7 +116,7 @@ func TestTimelineCountsTimeCaseWasWronglyClosedAsOverrunOfUnitThatClosedIt(t *te
 }
 
 // An examines and Bình signs, both at the desk. They send the case to and fro three times.
-func TestTimelineShowsBothOfficersOfLoopInsideOneUnit(t *testing.T) {
+func TestTimelineGivesSeparateLanesToTwoOfficersOfOneUnitWhoSendCaseBackAndForth(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.NewReplacer(
 		"Bình, roles: [desk]", "Bình, roles: [signer]",

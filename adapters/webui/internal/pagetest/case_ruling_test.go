@@ -14,7 +14,7 @@ import (
 
 // The desk's time budget is 23 hours, and Bình has had the case for 32. Chi, who heads the unit above, excuses the
 // overrun of nine hours, and then revokes that ruling.
-func TestHeadCanExcuseOverrunFromTimeBreakdownRow(t *testing.T) {
+func TestHigherManagerCanExcuseOfficersDelayFromCaseTimeBreakdown(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1))
 	number := act.fileCase("Trần Thị Nở")

@@ -9,7 +9,7 @@ import (
 )
 
 // The desk says when the applicant came, within the bounds that its form shows, and the page explains the due date.
-func TestDeskCanRecordWhenApplicantBroughtSupplement(t *testing.T) {
+func TestClerkCanBackdateTimeWhenApplicantBroughtMissingDocuments(t *testing.T) {
 	act := newFixtureOf(t, func(string) ([]byte, error) { return []byte(licence), nil })
 	act.load(licenceWard)
 	opened, err := act.in("xa-a").OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{Actor: "an"}})

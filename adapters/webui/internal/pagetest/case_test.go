@@ -92,7 +92,7 @@ func newFixtureWithCity(t *testing.T) *fixture {
 
 // The page of a case without a parent or children reads the row, the journal and the private values once each. That
 // holds for any form of its address, and with any section open.
-func TestCasePageReadsItsCaseOnce(t *testing.T) {
+func TestCasePageLoadsCaseRowJournalAndPrivateValuesFromStoreOnceEach(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	p.transition(number, "an", "submit")
@@ -114,7 +114,7 @@ func TestCasePageReadsItsCaseOnce(t *testing.T) {
 }
 
 // Everybody who sees a case sees its plain values. Only those who may read it see personal ones.
-func TestCasePageShowsPersonalValuesOnlyToReaders(t *testing.T) {
+func TestCasePageHidesPersonalDataFromOfficerWhoseUnitNeverHeldCase(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer(
 		"data:\n", "data:\n  fee: {type: money, title: Lệ phí | Fee}\n", "needs: [floors]", "needs: [floors, fee]").Replace(permit))
 	number := p.fileCase("Trần Thị Nở")
@@ -188,7 +188,7 @@ func TestFormWithoutETagIsShownAgainAsStale(t *testing.T) {
 }
 
 // A command that the case cannot have is refused on the case's own page.
-func TestImpossibleCommandsAreRefused(t *testing.T) {
+func TestPostingUnknownOrEmptyActionShowsConflictErrorOnCasePage(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	for _, event := range []string{"fly", ""} {
@@ -199,7 +199,7 @@ func TestImpossibleCommandsAreRefused(t *testing.T) {
 	}
 }
 
-func TestUserWithoutWorklistGetsUsefulHomePage(t *testing.T) {
+func TestHomePageLinksAdministratorWhoHandlesNoCasesToProcedureList(t *testing.T) {
 	p := newFixtureWithCity(t)
 	p.expect(p.get(cityAdministrator, "/"), http.StatusOK, "Vị trí công tác này không xử lý hồ sơ", `<a class="act" href="/procedures">`)
 	for _, who := range []string{cityAuditor, "thanh-pho:vinh"} { // each heads a unit
@@ -224,7 +224,7 @@ func TestWorklistHidesButtonOfTransitionWhoseUseLimitIsReached(t *testing.T) {
 }
 
 // The ward's only signer is told of a case that nobody has claimed, and that it is new.
-func TestDeskCountsUnclaimedWork(t *testing.T) {
+func TestWorklistCountsUnclaimedCaseAndMarksItNewOnlyOnFirstView(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Trần Thị Nở")
 	desk := p.get("chi", "/")
@@ -289,7 +289,7 @@ func TestCasePageShowsHourlyLimitCalculationToTheMinute(t *testing.T) {
 
 // Anybody who can see a case can replay it, but only auditors see the audit result and the hash. The replay includes
 // entries that are due but not yet written.
-func TestReplayShowsAuditResultOnlyToAuditors(t *testing.T) {
+func TestJournalEntryViewShowsVerificationResultAndHashOnlyToAuditors(t *testing.T) {
 	p := newFixtureWithCity(t)
 	number := p.fileCase("Trần Thị Nở")
 	address := "/cases/" + number + "?entry="
@@ -335,7 +335,7 @@ func (act *fixture) benchmark(b *testing.B, officer, address string) {
 	}
 }
 
-func TestACaseIsFoundByItsKey(t *testing.T) {
+func TestCaseIsFoundByURLOrSearchUsingCallerSuppliedKeyContainingSlashes(t *testing.T) {
 	p := newFixture(t)
 	opened, err := p.in("xa-a").OpenCase(t.Context(), engine.Opening{
 		Procedure: "permit", Key: "26/001/FUL", Command: engine.Command{Actor: "an", Input: map[string]any{"owner": "Lê An"}},

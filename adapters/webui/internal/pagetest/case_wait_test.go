@@ -77,7 +77,7 @@ func TestPublicPostingStepShowsWhenItCanBeEnded(t *testing.T) {
 }
 
 // The posting begins on Monday 16 November, so its fifteenth day is Tuesday 1 December.
-func TestShortFormPublicPostingEndsAutomatically(t *testing.T) {
+func TestPublicNoticeStepThatWaitsForDateEndsAutomaticallyAfterItsPeriod(t *testing.T) {
 	const post = "  post: {waits_for: date, within: 15 ngày, duty: Niêm yết}\n"
 	act, number := newPosting(t, strings.Replace(licence, "  sign:", post+"  sign:", 1))
 

@@ -22,7 +22,7 @@ import (
 )
 
 // Law 9: what an applicant reads, through the API or the public pages, does not grow with the history of the ward.
-func TestApplicantRequestCostDoesNotGrowWithWardHistory(t *testing.T) {
+func TestRowsReadPerApplicantRequestDoNotGrowWithWardHistory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		short := newWardWithApplicants(t, 5, time.November)
 		long := newWardWithApplicants(t, 5, time.September, time.October, time.November)

@@ -460,7 +460,7 @@ func (w *costWard) answerFinding(number string) {
 }
 
 // routes returns the paths of all GET routes for officers. Those for applicants have tests of their own, which begin
-// with [TestApplicantRequestCostDoesNotGrowWithWardHistory].
+// with [TestRowsReadPerApplicantRequestDoNotGrowWithWardHistory].
 func (w *costWard) routes() []string {
 	paths := slices.DeleteFunc(w.apiRoutes(), isApplicantsRoute)
 	for _, pattern := range mountedRoutes(w.t) {

@@ -96,7 +96,7 @@ func (c busyCounter) browseMetered() (*browsertest.Browser, string) {
 	return b, s.URL + "/?signed-in"
 }
 
-func TestCommonCounterTasksTakeExpectedNumberOfUserActions(t *testing.T) {
+func TestCommonCounterTasksTakeFixedNumberOfClicksAndInputsInBothLanguages(t *testing.T) {
 	browsertest.Chromium(t) // skips the test before its fixture is built
 	for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
 		t.Run(string(lang), func(t *testing.T) {
@@ -188,7 +188,7 @@ func TestCounterWorksByKeyboardWithoutScripts(t *testing.T) {
 
 // The due date follows an answer that changes the time limit. An update of the inbox, or another page of it, leaves the
 // form alone.
-func TestCounterFormIsUpdatedInPlace(t *testing.T) {
+func TestReceptionFormUpdatesDueDateLiveAndKeepsInputWhenInboxRefreshes(t *testing.T) {
 	browsertest.Chromium(t) // skips the test before its fixture is built
 	c := newBusyCounter(t)
 	b, home := c.browseMetered()
@@ -267,7 +267,7 @@ func TestReceptionFormKeepsTypedNameAndPhoneWhenProcedureIsSwitched(t *testing.T
 	expectTyped("requester", "", "")
 }
 
-func TestCounterWarnsOfAnIncompleteSupplement(t *testing.T) {
+func TestRecordingSupplementWithDocumentsStillMissingRequiresConfirmation(t *testing.T) {
 	c := newBusyCounter(t)
 	var warned response
 	for _, page := range []string{"/cases/" + c.lacking + "?do=supplied", "/reception?q=" + c.lacking} {
@@ -289,7 +289,7 @@ func TestSignInRedirectsOnlyReceptionClerksToCounterPage(t *testing.T) {
 	}
 }
 
-func TestCounterShowsTabsAndRecentlyUsedProcedures(t *testing.T) {
+func TestCounterPageShowsCaseCountPerTabAndListsProcedureUsedInLast30DaysFirst(t *testing.T) {
 	c := newBusyCounter(t)
 	home := c.get("em", "/reception?tab=unknown")
 	c.expect(home, http.StatusOK, "Cần làm 1", "Chờ trả kết quả 1", "Chờ bổ sung 1", "Nộp trực tuyến ngày 01/12", `value="desk" checked`)

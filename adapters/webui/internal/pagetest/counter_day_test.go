@@ -35,7 +35,7 @@ func (act *fixture) finishCopy(resultBy string) string {
 	return number
 }
 
-func TestInboxActionsPreserveTypedInput(t *testing.T) {
+func TestActingOnCaseInCounterInboxKeepsInputTypedInReceptionForm(t *testing.T) {
 	browsertest.Chromium(t) // skips the test before its fixture is built
 	act := newEmptyWard(t)
 	act.finishCopy("desk")

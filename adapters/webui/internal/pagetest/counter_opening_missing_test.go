@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-func TestTheCounterRecordsAnIncompleteApplication(t *testing.T) {
+func TestReceivingIncompleteApplicationOpensCaseAndPrintsRequestForMissingDocuments(t *testing.T) {
 	c := busyCounter{fixture: newEmptyWard(t)}
 	form := url.Values{
 		"procedure": {"house-construction-permit"}, "id": {"visit"}, "ask_for_missing": {"1"},
@@ -44,7 +44,7 @@ func TestTheCounterRecordsAnIncompleteApplication(t *testing.T) {
 	c.expect(c.get("em", "/reception?q="+listed.Cases[0].Number), http.StatusOK, "Đã bổ sung")
 }
 
-func TestCounterOffersSupplementRequestWhileDocumentIsUnticked(t *testing.T) {
+func TestReceptionFormOffersToRequestMissingDocumentsOnlyWhileRequiredOneIsUnticked(t *testing.T) {
 	browsertest.Chromium(t) // skips the test before its fixture is built
 	c := busyCounter{fixture: newEmptyWard(t)}
 	b, home := c.browseMetered()

@@ -55,7 +55,7 @@ func (act *fixture) refilingsInAuditCopy() []auditview.AuditFinding {
 	return slices.DeleteFunc(verdict.Findings, func(f auditview.AuditFinding) bool { return f.Check != auditview.CheckRefiling })
 }
 
-func TestAuditorFindsUnlinkedRefiledApplication(t *testing.T) {
+func TestAuditListsWithdrawnCaseReenteredWithoutLinkOnceOriginalDueDatePasses(t *testing.T) {
 	act := withdrawAndEnterAgain(t, "none")
 	if lines := act.refilingsInAuditCopy(); len(lines) > 0 {
 		t.Errorf("before the first due date the audit lists %+v, want nothing", lines)

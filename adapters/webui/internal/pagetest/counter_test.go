@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-func TestPagesShowCounterHours(t *testing.T) {
+func TestCaseHistoryNotesThatSaturdayCounterHoursDoNotCountTowardTimeLimit(t *testing.T) {
 	p := newFixtureWith(t, permitWithReceipt)
 	number := p.fileCase("Đỗ Minh")
 	p.transition(number, "an", "submit")

@@ -112,7 +112,7 @@ func TestImportedProcedureIsPilotedThenRolledOutToAllWards(t *testing.T) {
 	b.Expect("All 12 wards follow the standard exactly.", "0 procedures are in force")
 }
 
-func TestCoveragePageShowsClerkAnotherWardsDayOffAsException(t *testing.T) {
+func TestProvinceCoveragePageListsDayOffOfSingleWardAsExceptionToClerkOfAnotherWard(t *testing.T) {
 	p := newStandardProvince(t, 3)
 	p.expect(p.get("xa-1:an", "/coverage"), http.StatusOK, "Cả 3 xã, phường")
 

@@ -27,7 +27,7 @@ func TestCaseListPagesWarnOfCorruptedCaseExactlyOnce(t *testing.T) {
 	p.expect(p.get("an", "/cases?q=Tran"), http.StatusOK, sound, "Chưa đầy đủ: dữ liệu của ")
 }
 
-func TestPagesExplainFailuresCausedByDamagedCase(t *testing.T) {
+func TestCorruptCaseIsNamedInCaseListAndItsPageSaysToContactAdministrator(t *testing.T) {
 	p := newFixtureWithCity(t)
 	broken := p.fileCase("Trần Thị Nở")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 3, 0)))

@@ -115,7 +115,7 @@ func (act *fixture) publishedFiles() map[string]string {
 	return files
 }
 
-func TestAnnexAnsweredInBrowserOrWorkbookGivesSameFiles(t *testing.T) {
+func TestAnnexImportPublishesSameProceduresWhetherCorrectedInBrowserOrExcel(t *testing.T) {
 	inBrowser := newProvinceWithBodies(t, 1)
 	user := jurist
 	b, site := inBrowser.browse(&user)
@@ -175,7 +175,7 @@ func TestAnnexAnsweredInBrowserOrWorkbookGivesSameFiles(t *testing.T) {
 	}
 }
 
-func TestAnnexButtonsStayEnabledAfterDownloadOrPreview(t *testing.T) {
+func TestAnnexImportButtonsStayEnabledAfterDownloadingWorksheetOrOpeningEditor(t *testing.T) {
 	user := jurist
 	b, site := newProvince(t, 1).browse(&user)
 	b.Open(site + annexURL + "?lang=en")
@@ -351,7 +351,7 @@ func TestAnnexImportRejectsInvalidWorksheetWithoutLosingEarlierAnswers(t *testin
 	}
 }
 
-func TestAnnexPageExplainsThatOnlyTablesAreRead(t *testing.T) {
+func TestAnnexImportOfPlainProseExplainsThatOnlyTablesCanBeImported(t *testing.T) {
 	const prose = "1. Cấp lại giấy phép\nBước 1: Bộ phận Một cửa tiếp nhận.\nBước 2: Chủ tịch UBND xã ký duyệt.\n"
 	p := newFixture(t)
 

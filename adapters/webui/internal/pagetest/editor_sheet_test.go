@@ -50,7 +50,7 @@ func TestPastedProcedureSpreadsheetCanBePreviewedAndPublishedInBrowser(t *testin
 	b.Expect("2 procedures")
 }
 
-func TestImportListsAtMost100Diagnostics(t *testing.T) {
+func TestProcedureSpreadsheetImportListsAtMost100ProblemsAndCountsRest(t *testing.T) {
 	act := newFixture(t)
 	expectListed := func(pasted, diag string, want int, texts ...string) {
 		t.Helper()

@@ -169,7 +169,7 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 }
 
 // A form packed into a URL can have a field without values, which no browser would send.
-func TestTrialRunPageAcceptsURLPackedFormWithValuelessField(t *testing.T) {
+func TestTrialRunPageReportsValidationErrorForValuelessFieldInURLEncodedForm(t *testing.T) {
 	p := newFixture(t)
 	form := url.Values{"text": {permit}, "actor": {"an"}, "sure": {"open"}, "value.owner": {}}
 	var packed bytes.Buffer

@@ -60,7 +60,7 @@ func TestProvinceDayOffPreviewListsAffectedCasesOfWards(t *testing.T) {
 	}
 }
 
-func TestProcedureFileIsNotMistakenForDistrictFile(t *testing.T) {
+func TestDistrictConfigFormRejectsProcedureFileAndSaysWhatItIs(t *testing.T) {
 	p := newStandardProvince(t, 1)
 	p.expect(p.post(jurist, "/admin/file", url.Values{"text": {letter}}), http.StatusUnprocessableEntity, "là tệp thủ tục")
 }

@@ -97,7 +97,7 @@ func (act *fixture) expectNoBareCount(officer, address string) {
 	}
 }
 
-func TestEveryLinkedCountEqualsTheLengthOfItsList(t *testing.T) {
+func TestEveryCountLinkOnReportPagesOpensListWithThatManyCases(t *testing.T) {
 	p, overdue := newBusyWard(t)
 	p.transition(overdue, "chi", "claim")
 	for _, period := range []string{"", "2026-W48", "2026-W47..2026-W49", "2026-11"} {
@@ -109,7 +109,7 @@ func TestEveryLinkedCountEqualsTheLengthOfItsList(t *testing.T) {
 }
 
 // Vũ Nam's case has gone to the signer and back several times, so one case accounts for several steps and transitions.
-func TestCountsOfStepsAndReturnsAlsoShowNumberOfCasesInvolved(t *testing.T) {
+func TestProcedureAndOfficerPagesShowDistinctCaseCountBesideStepAndSendBackCounts(t *testing.T) {
 	p := newFixture(t)
 	number := p.fileCase("Vũ Nam")
 	for range 2 {

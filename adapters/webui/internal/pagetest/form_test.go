@@ -16,7 +16,7 @@ var permitWithLimits = strings.NewReplacer(
 	"needs: [floors]", "needs: [floors, plot]",
 ).Replace(permit)
 
-func TestFormsShowHelpAndMarkEveryBadField(t *testing.T) {
+func TestCaseFormsShowFieldHelpAndMarkEveryInvalidField(t *testing.T) {
 	act := newFixtureWith(t, permitWithLimits)
 	user := "an"
 	b, site := act.browse(&user)

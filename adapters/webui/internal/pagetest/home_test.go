@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestUserWithoutProcedureRoleLandsOnPageForTheirJob(t *testing.T) {
+func TestSignInRedirectsUserWhoHandlesNoCasesToAdminAuditOrOverviewPageByRole(t *testing.T) {
 	act := newFixture(t)
 	act.load(strings.Replace(wardFile, "roles: {desk:", `  van-phong:
     title: Văn phòng | Office

@@ -60,7 +60,7 @@ func TestTheMenuAndTheTabsWorkByKeyboard(t *testing.T) {
 }
 
 // A browser silently ignores a rule with an undefined variable.
-func TestTheStyleSheetDefinesItsVariables(t *testing.T) {
+func TestStyleSheetDefinesEveryCSSVariableItUses(t *testing.T) {
 	act := newFixture(t)
 	address := regexp.MustCompile(`/assets/[^"]+\.css`).FindString(act.get("an", "/procedures").text)
 	sheet := act.get("an", address).text

@@ -98,7 +98,7 @@ func TestWorklistSortsCasesByUrgencyWhetherClaimedOrNot(t *testing.T) {
 	act.expect(act.get("an", "/"), http.StatusOK, "4 việc đang chờ", ">2 quá hạn<", ">1 chậm bước<", "Bị trả lại 1 lần")
 }
 
-func TestTheWorkListHasTabsAndPages(t *testing.T) {
+func TestWorklistSplitsCasesIntoToDoAndUnitTabsWithTwentyPerPage(t *testing.T) {
 	act := newFixture(t)
 	numbers := act.fileForSignature(22)
 	act.transition(numbers[0], "chi", "send_back")
@@ -151,7 +151,7 @@ func TestBulkActionConfirmationPageHasNoLanguageSwitchLink(t *testing.T) {
 	act.expectNone(act.post("an", "/many", url.Values{"case": {act.selected(number)}}), "lang=en")
 }
 
-func TestRowShowsCaseCountdownSeparatelyFromStepCountdown(t *testing.T) {
+func TestCaseListRowShowsTimeLeftForCaseSeparatelyFromTimeLeftForStep(t *testing.T) {
 	act := newFixtureWith(t, tenDayPermit)
 	number := act.fileCase("Mai Thị Hoa")
 	act.fileCase("Mai Thị Hoa") // so that the search gives a list
@@ -165,7 +165,7 @@ func TestRowShowsCaseCountdownSeparatelyFromStepCountdown(t *testing.T) {
 	}
 }
 
-func TestWorklistRowOfRequestShowsRequestingOfficeAndOwnDueDate(t *testing.T) {
+func TestWorklistRowOfConsultationShowsRequestingUnitAndConsultationsDueDate(t *testing.T) {
 	act := newFixtureWith(t, strings.NewReplacer(
 		"      measure:", "      consult: {title: Hỏi | Consult, to: consulting}\n      measure:",
 		"  supplement:\n", `  consulting:
@@ -323,7 +323,7 @@ func TestBulkActionBarOffersOnlyActionsAllSelectedCasesAllow(t *testing.T) {
 
 // The keypress is Enter. Applicants with the same name need no further click, because each row shows the assignee and
 // the due date.
-func TestApplicantsCaseStatusIsFoundWithOneKeypress(t *testing.T) {
+func TestSearchingApplicantNameFromHomePageShowsAssigneeAndDueDateWithoutClicks(t *testing.T) {
 	act := newFixtureWith(t, tenDayPermit)
 	act.transition(act.fileCase("Ngô Thu"), "binh", "claim")
 	act.transition(act.fileCase("Ngô Nam"), "an", "submit")
@@ -381,7 +381,7 @@ func TestWorklistLoadsJournalsOnlyOfDisplayedAndRelatedCases(t *testing.T) {
 
 // One node only reads, while another does all the work. The reader's cached worklist must always agree with the full
 // lists.
-func TestCachedWorklistTracksOtherNodesAndPassingTime(t *testing.T) {
+func TestCachedWorklistMatchesFullCaseListAfterOtherNodesWriteOrTimePasses(t *testing.T) {
 	writer := newFixture(t)
 	ward := strings.Replace(wardFile, "head: an,", "parent: lanh-dao, head: an,", 1) +
 		`leave: [{officer: an, from: "2026-11-30", to: "2026-11-30", hours: ["13:00-17:00"]}]`

@@ -48,7 +48,7 @@ func newSlowSigner(t *testing.T) *fixture {
 	return p
 }
 
-func TestOfficerPageSeparatesAssignedCasesFromAttributedTime(t *testing.T) {
+func TestOfficerPageShowsCurrentlyAssignedCasesSeparatelyFromDelaysInSelectedPeriod(t *testing.T) {
 	p := newSlowSigner(t)
 	page := p.get("chi", "/officers/chi?period=2026-W48")
 	p.expect(page, http.StatusOK, ">8 bước<", "vượt 104 giờ ở 7 hồ sơ", "1 hồ sơ đang giải quyết", "1 quá hạn",
@@ -79,7 +79,7 @@ func TestOfficerPageRequiresPermissionToReadWorkLog(t *testing.T) {
 	p.expect(p.get("an", "/officers/an?period=2026-W54"), http.StatusUnprocessableEntity)
 }
 
-func TestOfficerPagePassesBrowserChecks(t *testing.T) {
+func TestOfficerPageHasNoAccessibilityViolationsOrOverflow(t *testing.T) {
 	p := newSlowSigner(t)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), userKey{}, "chi")))

@@ -106,7 +106,7 @@ func TestOverviewOnMondayNamesStepThatCausedLastWeeksDelayAsBottleneck(t *testin
 }
 
 // The overdue case was due on Monday the 23rd. After the holiday, two working days and an hour have passed.
-func TestThePagesSayThatTheirHoursAreWorkingHours(t *testing.T) {
+func TestOverviewOfficerAndProcedurePagesStateThatDurationsAreInWorkingHours(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	for _, address := range []string{"/city", "/officers/chi"} {
 		p.expect(p.getInEnglish("chi", address), http.StatusOK, "Overdue by 17 h", "hours are working hours")
@@ -227,7 +227,7 @@ func TestMeetingPagePrintsOnOneSheet(t *testing.T) {
 	b.Inspect("my-unit")
 }
 
-func TestOverviewOfPastPeriodMarksCurrentFigures(t *testing.T) {
+func TestOverviewOfPastPeriodLabelsFiguresThatDescribeTodayRatherThanThatPeriod(t *testing.T) {
 	p, _ := newWardAtMeeting(t)
 	const mark = `<span class="tag">hôm nay, không theo kỳ</span>`
 	p.expect(p.get("chi", "/city?period=2026-W47"), http.StatusOK,

@@ -123,7 +123,7 @@ func TestWardOverviewExcludesCaseReturnsMadeByOfficeInAnotherDistrict(t *testing
 	p.expectNone(page, "passed_in=")
 }
 
-func TestAnOverdueCaseNamesTheOfficesThatHaveNotAnswered(t *testing.T) {
+func TestOverviewNamesConsultedOfficesThatOverdueCaseIsStillWaitingFor(t *testing.T) {
 	// No district is bound to the tax office, so the desk will record its answer.
 	const opens = "opens: {levy: {at: tax, within: 30 days}, opinion: {at: survey, within: 30 days}}"
 	permit := strings.NewReplacer(

@@ -102,7 +102,7 @@ func TestOverviewDownloadsAsExcelWorkbook(t *testing.T) {
 	}
 }
 
-func TestOverviewPageMessageAndWorkbookAgree(t *testing.T) {
+func TestOverviewChatSummaryAndExcelExportReportSameOverdueCase(t *testing.T) {
 	p, overdue := newBusyWard(t)
 	p.expect(p.get("an", "/city?period=2026-12&message"), 200, "đúng hạn đạt 100,0%", "Hôm nay 1 hồ sơ quá hạn",
 		"\n1 hồ sơ quá hạn", overdue+" (")
@@ -196,7 +196,7 @@ func TestCityOverviewFiguresMatchCaseListsOfManyWards(t *testing.T) {
 	p.followFigures("dung", "/city?period=2026", 10)
 }
 
-func TestOverviewFigureLinksToAllItsCases(t *testing.T) {
+func TestOverviewCountOf120CasesLinksToListOfAll120(t *testing.T) {
 	p := newFixture(t)
 	for range 120 {
 		p.fileCase("Lê Văn Tám")
@@ -206,7 +206,7 @@ func TestOverviewFigureLinksToAllItsCases(t *testing.T) {
 	p.followFigures("chi", "/city", 1)
 }
 
-func TestOverviewPassesBrowserChecksAndWorksByKeyboard(t *testing.T) {
+func TestOverviewPageHasNoAccessibilityViolationsOrOverflowAndWorksByKeyboard(t *testing.T) {
 	ward, _ := newBusyWard(t)
 	town := newTown(t, map[string]int{"xa-b": 1, "xa-c": 2})
 	town.workIn("xa-d", "submit", "sign")
@@ -258,7 +258,7 @@ func TestOverviewDoesNotCountCaseAsOverdueWhenOnlyItsStepIsLate(t *testing.T) {
 }
 
 // The signature was due on Tuesday the 17th, and the result is due on Monday the 23rd.
-func TestOverviewMessageCountsCaseAsDueSoonEvenIfItsStepIsLate(t *testing.T) {
+func TestOverviewChatSummaryCountsCaseAsDueSoonEvenIfItsStepIsLate(t *testing.T) {
 	p := newFixture(t)
 	p.transition(p.fileCase("Mai Thị Hoa"), "an", "submit")
 

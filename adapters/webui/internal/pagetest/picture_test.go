@@ -174,7 +174,7 @@ func TestOfficerCannotActOnOrDiscoverCaseOfAnotherWard(t *testing.T) {
 	}
 }
 
-func TestDeskOfSampleWardListsWaitingWork(t *testing.T) {
+func TestClerksWorklistInSampleWardShowsCountOfWaitingCasesAndUnclaimedCase(t *testing.T) {
 	p := newSampleWard(t)
 	p.expect(p.get("em", "/"), 200, "9 việc đang chờ", "Phạm Quang Lan", "chưa phân công")
 	p.pictures("em", "/", "/reception", "/city")

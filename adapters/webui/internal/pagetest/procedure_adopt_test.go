@@ -153,7 +153,7 @@ func TestPublishingAndRollingOutProceduresOfLegalDecisionTakesSixUserActions(t *
 
 var confirmation = regexp.MustCompile(`name="sure" value="([^"]*)"`)
 
-func TestAdoptionRequiresPreviewAndAdministrator(t *testing.T) {
+func TestRollingOutProcedureVersionToWardsRequiresAdministratorAndConfirmedPreview(t *testing.T) {
 	const page = "/procedures/permit/adopt?version=2"
 	p := newProvince(t, 3)
 	second := source.File{Name: "permit.yaml", Text: []byte(strings.Replace(permit, "version: 1", "version: 2", 1))}
@@ -201,7 +201,7 @@ func TestAdoptionRequiresPreviewAndAdministrator(t *testing.T) {
 	expectVersions("221")
 }
 
-func TestEditorShowsProvinceUserDraftsChangesAgainstVersionInForce(t *testing.T) {
+func TestEditorShowsProvinceAdministratorHowDraftDiffersFromProcedureVersionInForce(t *testing.T) {
 	p := newProvince(t, 1)
 	draft := url.Values{"text": {strings.Replace(permit, "within: 5 working days", "within: 1 working day", 1)}}
 	p.expect(p.submit(jurist, "/editor", draft), 200, "So với phiên bản 1", "1 thay đổi")
@@ -230,7 +230,7 @@ func TestProcedurePageOffersMigratingOpenCasesToNewVersion(t *testing.T) {
 	p.expect(p.get(jurist, "/procedures/permit"), 200, "Chuyển hồ sơ của phiên bản 1 sang phiên bản 2")
 }
 
-func TestDraftsAndLinksStartFromVersionInForce(t *testing.T) {
+func TestEditorAndProcedurePageUseVersionInForceRatherThanLatestPublished(t *testing.T) {
 	p := newProvince(t, 1)
 	later := strings.NewReplacer("version: 1", "version: 6", "within: 5 working days", "within: 60 working days").Replace(permit)
 	_, err := admin.For(p.Operator()).Publish(t.Context(), source.File{Name: "permit.yaml", Text: []byte(later)})

@@ -90,7 +90,7 @@ func (act *fixture) adoptShipped(officer, name string, answers url.Values) {
 	act.expect(act.post(officer, address, form), http.StatusOK, "Đã ghi cho")
 }
 
-func TestTheShippedProvinceRunsEveryShippedProcedure(t *testing.T) {
+func TestEveryBuiltInProcedureCanBeRolledOutAndCompletedInDefaultProvinceSetup(t *testing.T) {
 	act := newShippedProvince(t)
 	act.expect(act.get(provinceAdministrator, "/procedures"), http.StatusOK, "Áp dụng 27 thủ tục")
 	act.expectNone(act.get(shippedWard+":hanh", "/procedures"), "?shipped")
@@ -180,7 +180,7 @@ func (w *walker) verify(name, heldIn string, outcome procedure.Outcome) {
 	}
 }
 
-func TestTaskFormAsksForUnitOnlyOnce(t *testing.T) {
+func TestAssignedTaskProcedureNeedsUnitInputOnlyWhenTaskIsPlacedOrForwarded(t *testing.T) {
 	act := newShippedProvince(t)
 	act.adoptShipped(provinceAdministrator, "assigned-task", nil)
 	ward := act.in(shippedWard)
@@ -204,7 +204,7 @@ func TestTaskFormAsksForUnitOnlyOnce(t *testing.T) {
 }
 
 // Release 0.5.0 set provinces up without these bindings.
-func TestAddingBuiltInProceduresAsksOlderProvinceForMissingRoleMappings(t *testing.T) {
+func TestAddingBuiltInProceduresAsksAdministratorForRoleMappingsProvinceConfigLacks(t *testing.T) {
 	act := newShippedProvince(t)
 	province := admin.For(act.in("tinh-mau"))
 	exported, err := province.DistrictFile(t.Context())
@@ -246,7 +246,7 @@ func TestAdministratorOfStandaloneWardCanAddBuiltInProcedure(t *testing.T) {
 }
 
 // Release 0.5.0 set provinces up without a unit that answers other wards.
-func TestOlderProvinceIsWarnedThatItsWardsCannotReceiveRequests(t *testing.T) {
+func TestRolloutWarnsIfProvinceConfigHasNoUnitToAnswerRequestsFromOtherWards(t *testing.T) {
 	const warning = "«officer»"
 	act := newShippedProvince(t)
 	preview := func(name string) response {

@@ -95,7 +95,7 @@ func TestProcedureDiagramShowsCaseCountsAndBottleneckToManager(t *testing.T) {
 	p.expect(p.get("chi", "/procedures/permit?period=2025-W53"), http.StatusUnprocessableEntity)
 }
 
-func TestTheMapOfAConfidentialProcedureDoesNotClaimThatNoCaseIsPending(t *testing.T) {
+func TestDiagramOfConfidentialProcedureOmitsCaseStatistics(t *testing.T) {
 	p := newFixtureWith(t, permit+"confidential: true\n")
 	p.fileCase("Lê Văn Tám")
 
@@ -104,7 +104,7 @@ func TestTheMapOfAConfidentialProcedureDoesNotClaimThatNoCaseIsPending(t *testin
 	p.expectNone(page, "is pending", "Last 4 weeks")
 }
 
-func TestProcedureMapPassesBrowserChecks(t *testing.T) {
+func TestProcedureDiagramHasNoAccessibilityViolationsOrOverflow(t *testing.T) {
 	b := browsertest.Start(t)
 	p := newQueuedWard(t)
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -74,7 +74,7 @@ func (act *fixture) kept(on response) string {
 }
 
 // A scan and the typed text outlive an ended session and a refusal, and go to no other officer.
-func TestFormInputSurvivesExpiredSessionAndRefusal(t *testing.T) {
+func TestReceptionFormKeepsTextAndUploadAfterSessionExpiryAndValidationErrors(t *testing.T) {
 	act := newFixtureWith(t, strings.Replace(permit, "needs: [owner], to", "needs: [owner, floors, drawing], to", 1))
 	form := url.Values{"procedure": {"permit"}, "value.owner": {"Mai Thị Hoa"}}
 	next := act.sendSignedOut(act.upload("/reception", form, scan()), act.cookiesOf("an")...)
@@ -123,7 +123,7 @@ func TestEveryFormIsRestoredAfterSessionExpires(t *testing.T) {
 
 // A form that is sent after the session has expired is saved only if the browser has an officer's cookie. The number of
 // saved forms per officer is limited.
-func TestSignedOutFormIsSavedOnlyWithGenuineCookieAndUpToPerUserLimit(t *testing.T) {
+func TestFormSentAfterSessionExpiryIsSavedOnlyWithOfficerCookieAndWithinPerOfficerQuota(t *testing.T) {
 	act := newFixture(t)
 	isSaved := func(cookies ...*http.Cookie) bool {
 		return act.sendSignedOut(act.upload("/reception", url.Values{"procedure": {"permit"}}, scan()), cookies...) != "/resume/lost"
@@ -149,7 +149,7 @@ func TestReceptionFormRejectsOversizedTextField(t *testing.T) {
 }
 
 // The applicant came in time, but the case lapsed. The scan outlives a mistyped time and the preview.
-func TestReopeningFormKeepsUploadsAcrossErrorAndPreview(t *testing.T) {
+func TestFormForReopeningLapsedCaseKeepsUploadThroughValidationErrorAndPreview(t *testing.T) {
 	lapsing := strings.NewReplacer(
 		"within: 30 days\n    transitions:\n",
 		"within: 2 days\n    transitions:\n      lapse: {title: Hết hạn | Lapse, after: expiry, issues: notice, to: lapsed}\n",

@@ -187,7 +187,7 @@ func TestSetupRequiresChoosingWardChairIfNoJobTitleIdentifiesOne(t *testing.T) {
 }
 
 // One person cannot both submit and sign. The ward is told so, and may go on.
-func TestSetupWarnsOnceIfOnePersonSubmitsAndSigns(t *testing.T) {
+func TestSetupPageWarnsButContinuesWhenOnePersonHoldsBothSubmitterAndSignerRoles(t *testing.T) {
 	act, address := newSetup(t)
 	page := act.post("", address, url.Values{"ward": {"Xã A"}, "pasted": {"Lê Thu Hà\nĐỗ Thị My"}, "procedures": {"certified-copy"}})
 	const only = "van-phong halt"

@@ -15,7 +15,7 @@ import (
 
 // Each slip uses the form in force when the case was received, filled in from the
 // journal.
-func TestSlipsArePrintedFromJournalOnFormInForceAtReceipt(t *testing.T) {
+func TestPrintedSlipsUseJournalDataAndTemplateInForceWhenCaseWasReceived(t *testing.T) {
 	p := newFixtureWith(t, strings.NewReplacer(
 		"data:\n", "data:\n  promised: {type: date, title: Ngày hẹn lại | New date}\n",
 		"[reason, lacks], to:", "[reason, lacks], issues: supplement_request, to:",

@@ -15,7 +15,7 @@ import (
 // tiny are the options of a quick benchmark.
 var tiny = Options{Districts: []int{2}, Callers: []int{1, 4}, Time: 400 * time.Millisecond, Rounds: 3, Cases: 600, Pending: 200, Storm: 100}
 
-func TestRunMeasuresEngineCeilingAndTimersForEachStore(t *testing.T) {
+func TestRunReportsThroughputOfEngineAndBareDatabaseForSQLiteAndPostgres(t *testing.T) {
 	testenv.NeedFull(t)
 	for _, name := range []string{"sqlite", "postgres"} {
 		t.Run(name, func(t *testing.T) {
@@ -100,7 +100,7 @@ func TestClonedBenchmarkCasesFireTheirTimerOnceAndPassAudit(t *testing.T) {
 	}
 }
 
-func TestSeedingLargeGroupLeavesCaseNumbersForNextGroup(t *testing.T) {
+func TestSeedCasesSucceedsAgainAfterSeedingFullSeriesOfCaseNumbers(t *testing.T) {
 	db, err := openDatabase(t.Context(), "sqlite", tiny)
 	if err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 
 // The ceiling benchmark measures the database without the engine. It must write as many bytes as the engine does, and
 // update a case's row along with its journal.
-func TestCeilingBenchmarkWritesSameRowsAsEngine(t *testing.T) {
+func TestBareDatabaseBenchmarkWritesSameRowsAndBytesAsEngine(t *testing.T) {
 	for _, name := range []string{"sqlite", "postgres"} {
 		t.Run(name, func(t *testing.T) {
 			o := tiny.withDefaults()

@@ -10,7 +10,7 @@ import (
 )
 
 // A slow start is not measured, and an action counts when it ends, so the edges do not distort the rate.
-func TestRunLoadMeasuresTheSteadyRate(t *testing.T) {
+func TestRunLoadExcludesSlowStartFromMeasuredRateAndLatency(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const callers, each = 8, 40 * time.Millisecond
 		var first [callers]atomic.Bool

@@ -9,7 +9,7 @@ import (
 
 // A case has about nine commits, each with a summary. The virtual clock, the simulator and polling would each add
 // more than 40 statements to it.
-func TestCaseLifetimeCostCountsOnlyStatementsOfCases(t *testing.T) {
+func TestSQLStatementCountPerCaseExcludesSimulatorClockAndPollingStatements(t *testing.T) {
 	testenv.NeedFull(t)
 	report, err := Run(t.Context(), Options{Life: 2, Rounds: 1, URL: pgtest.Start(t)})
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 )
 
 // Until the WAL is reset, its file grows by the bytes that are counted.
-func TestSQLiteWALBytesAreCounted(t *testing.T) {
+func TestWALCounterTotalMatchesGrowthOfSQLiteWALFile(t *testing.T) {
 	place, err := openDatabase(t.Context(), "sqlite", tiny)
 	if err != nil {
 		t.Fatal(err)
@@ -44,7 +44,7 @@ func TestSQLiteWALBytesAreCounted(t *testing.T) {
 	}
 }
 
-func TestWALIsCountedFromFirstFrameAfterReset(t *testing.T) {
+func TestWALCounterAddsNewFramesToTotalAfterSQLiteResetsWAL(t *testing.T) {
 	path := t.TempDir() + "/x.db"
 	w := walCounter{path: path}
 	defer w.close()

@@ -12,7 +12,7 @@ import (
 
 // The ward has been merged into another and is down, while its successor is up. The response must name the ward itself
 // as missing.
-func TestUnreachableMergedDistrictIsListedAsMissing(t *testing.T) {
+func TestUnreachableMergedDistrictIsReportedMissingEvenIfItsSuccessorIsUp(t *testing.T) {
 	db := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
 	c := NewCity(t, db, nil)
 	c.Load(MergedWard)

@@ -41,7 +41,7 @@ states:
   done: {title: Done, outcome: done}
 `
 
-func TestDerivedRequestProcedureIsFoundByVersionAndHashesOfItsCase(t *testing.T) {
+func TestProcedureOfChildRequestIsFoundByVersionAndHashesStoredInCase(t *testing.T) {
 	stored := memory.New(memory.Config{})
 	first := putVersion(t, stored, extract)
 	corrected := putVersion(t, stored, strings.Replace(extract, "title: Extract", "title: Certified extract", 1))

@@ -57,7 +57,7 @@ func (s *madeUpLog) Rows(_ context.Context, keys []store.Key) (rows []store.Row,
 
 // Roots and proofs must equal those of another Merkle tree library, whichever hashes are stored. With all hashes
 // stored, their cost must not depend on the length of the log.
-func TestTreeAgreesWithAnotherLibrary(t *testing.T) {
+func TestMerkleRootsAndProofsMatchIndependentRFC6962Library(t *testing.T) {
 	const size = 11*blockSize + 5
 	s := &madeUpLog{Store: memory.New(memory.Config{}), fork: size + 1}
 	check := func(err error) {

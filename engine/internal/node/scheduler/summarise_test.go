@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-func TestLogEntryCountsAsSummarisedOnlyIfSuccessfulSummaryIncludesIt(t *testing.T) {
+func TestLogEntryStaysPendingUnlessSuccessfullyBuiltCaseSummaryIncludesIt(t *testing.T) {
 	sound, damaged, failed := uuid.UUID{1}, uuid.UUID{2}, uuid.UUID{3}
 	covered := coverage{end: 100, seqs: map[uuid.UUID]int64{}}
 	covered.add([]store.Summary{

@@ -71,7 +71,7 @@ func TestHandlerPoolSurvivesGoexitInTask(t *testing.T) {
 	})
 }
 
-func TestPacerCoalescesWakeUps(t *testing.T) {
+func TestPacerDelaysWakeUpsThatArriveWithinMinimumPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var p pacer
 		var delays []time.Duration

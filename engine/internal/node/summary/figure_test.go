@@ -90,7 +90,7 @@ func wantRecount(c *City, when string) store.Totals {
 	return want
 }
 
-func TestStoredTotalsEqualARecount(t *testing.T) {
+func TestStoredReportTotalsEqualRecountOfCasesAfterRandomCommands(t *testing.T) {
 	for seed, ward := range []string{Ward, askingItself} {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			c := newCity(t, inMemory(), ward)
@@ -266,7 +266,7 @@ func TestSingleDistrictAuditSkipsOnlyFiguresThatDependOnChildCaseElsewhere(t *te
 	}
 }
 
-func TestIncompleteBreakdownStaysDueForRenewal(t *testing.T) {
+func TestSummaryBuiltWhileChildCasesDistrictIsDownIsScheduledForRebuild(t *testing.T) {
 	s := storetest.NewFaulty(inMemory())
 	c := newCity(t, s, Ward)
 	parent, _ := lateWithLateRequest(c, "police", "dung")
@@ -349,7 +349,7 @@ func TestDrillDownListsTheCasesCountedInFigure(t *testing.T) {
 	}
 }
 
-func TestAConfidentialCaseIsInNoFigure(t *testing.T) {
+func TestConfidentialCaseIsExcludedFromReportTotalsAndDrillDownLists(t *testing.T) {
 	c := CityWith(t, engine.Config{Store: inMemory()}, ConfidentialPermit)
 	c.Open("")
 	runAt(c, march(20, 10))
