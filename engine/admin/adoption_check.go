@@ -77,13 +77,13 @@ func (x *adopter) refuse(msg i18n.Msg, args ...any) {
 	}
 }
 
-// listUnbound checks a district that is about to get a procedure version; the arrival parameter gives the district and
-// the version. It finds the procedure's roles that the district has not assigned to any unit. If the procedure cannot
-// run without such a role, listUnbound refuses the request. It also lists the role in the response, with a suggested
-// unit.
+// listUnbound checks that a district has assigned a unit to each role of a procedure version that it is about to get.
+// The arrival parameter gives the district and the version. If a required role has no unit, listUnbound refuses the
+// request, and lists the role in the response with a suggested unit.
 //
-// A role that stands for an outside office may stay without a unit, and causes no refusal. It is listed only if none of
-// the checked districts has assigned it. The all parameter lists those districts.
+// Some roles represent an outside office that the procedure consults. Such a role is optional, because the front desk
+// can record the office's answers. It is listed only if none of the checked districts (the all parameter) has assigned
+// it.
 func (x *adopter) listUnbound(arrival districts.Arrival, all []*configlog.State) {
 	org := arrival.District.Timeline.Latest()
 	machine := arrival.Machine
@@ -96,7 +96,8 @@ func (x *adopter) listUnbound(arrival districts.Arrival, all []*configlog.State)
 		}
 
 		name, why := arrival.Unbound(role.Name)
-		// A department of a province assigns roles in its own district file, so do not list the role or suggest a unit.
+		// A department (an office above the province's wards) assigns roles in its own district file, not through this
+		// request. So do not list the role or suggest a unit.
 		if org.Membership() != nil && org.IsDepartment() {
 			if isRequired {
 				x.refuse("%v", why)

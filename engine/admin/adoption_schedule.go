@@ -60,17 +60,19 @@ func (std *standard) adoptionsByDistrict(procedure string, next configlog.Adopti
 // The result is true in two situations:
 //
 //   - The requested version itself was withdrawn as faulty, and is now being requested again.
-//   - The request names the running version explicitly. Selecting it through a file or a legal decision does not count,
-//     because such requests are often simply repeated.
+//   - The request selects the running version by the procedure's name. A request that selects it by file or by legal
+//     decision does not count, because it may be only a repeat of the original adoption.
 func (x *adopter) cancels(ending configlog.Adoption, version int, isRunning bool) bool {
 	isNamed := len(x.req.Files) == 0 && x.req.Decision == ""
 	return (ending.IsFaulty && ending.Version == version) || (isNamed && isRunning)
 }
 
-// checkOverrides handles conflicts between the procedure version that is being put in force and changes that are
-// scheduled for later dates. It refuses the request if a scheduled upgrade would no longer take effect. It does the
-// same for a scheduled withdrawal, unless the request is meant to cancel that withdrawal. Any other conflict only adds
-// a note to the response.
+// checkOverrides handles the scheduled changes that a newly adopted procedure version would override. For example,
+// version 2 is scheduled for July, but never starts if version 3 is adopted in June, because the highest version wins.
+//
+// It refuses a request that overrides an upgrade. It also refuses one that overrides a withdrawal, unless the request
+// is meant to cancel that withdrawal. Any other conflict, including one with a scheduled district file, only adds a
+// note to the response.
 func (x *adopter) checkOverrides(std *standard, overrides []districts.Override) {
 	if x.req.Withdraw { // a withdrawal can only move the date of an earlier withdrawal, which is allowed
 		return

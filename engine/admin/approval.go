@@ -189,8 +189,8 @@ func (c *call) approval(ctx context.Context) (doc Approval, waiting []*configlog
 		doc.Epochs = append(doc.Epochs, unapproved...)
 		doc.Messages += messages
 		waiting = append(waiting, state)
-		// Hash the ID of the restore or relocation that awaits approval. LastSignOut ignores any later failover that
-		// lost no work, so such a failover does not change doc.Base and cause a conflict.
+		// doc.Base is a hash of each waiting district's latest restore or relocation, which lets Approve detect a newer
+		// one. LastSignOut ignores a failover that lost no work, so such a failover causes no conflict.
 		io.WriteString(base, state.LastSignOut().ID)
 	}
 

@@ -145,7 +145,8 @@ func (c *call) recordConfirmation(ctx context.Context, untrusted *view.Untrusted
 	if err != nil {
 		return err
 	}
-	// The clock may already be trusted again, because the records written above count as made at a trusted time.
+	// The clock may already be trusted again, because the engine trusts a clock that is close to the store's latest
+	// write, and the loop above has just written.
 	if current == nil {
 		return nil
 	}

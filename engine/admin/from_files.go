@@ -11,9 +11,10 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
-// DistrictsFromFiles returns the sorted IDs of the districts that a program has loaded through Config.Files. A
-// non-empty result shows that the database belongs to a program which embeds the engine. Such a program may keep some
-// built-in commands disabled, so the motcua server checks this at start-up before it enables them all.
+// DistrictsFromFiles returns the sorted IDs of the districts that were loaded through Config.Files. A non-empty result
+// shows that the database belongs to a program which embeds the engine. Such a program may have disabled some of the
+// engine's built-in commands, such as forwarding a case. The motcua server therefore calls DistrictsFromFiles at
+// start-up, before it enables them all.
 //
 // An unreachable district is omitted, so that one failed machine cannot keep a server from starting. If no district
 // responds, DistrictsFromFiles returns an error. It checks no permissions.

@@ -97,9 +97,9 @@ func (f *vacancyFinder) search(
 // lacking checks whether a role that a procedure needs has staff, for the cases of the given district. It returns the
 // IDs of the districts where staff is missing, or nil.
 //
-// A procedure can ask another office for work, such as an opinion. If the role is needed in such an office (need.Office
-// is set), the result can name the district of that office. That district is also returned if it does not exist, or if
-// it does not accept this district's requests.
+// A procedure can send work to another office, such as a request for advice. If the role is needed in that office,
+// need.Office is set, and the result can name the office's district. That district also counts as lacking staff if it
+// does not exist, or does not accept this district's requests.
 func (f *vacancyFinder) lacking(
 	ctx context.Context, district string, org *organisation.View, procedure string, need source.RoleNeed,
 ) (lacking []string, err error) {
@@ -110,9 +110,9 @@ func (f *vacancyFinder) lacking(
 		return []string{district}, nil
 	}
 
-	// The role need.Office stands for the other office. If the district has assigned that role to no unit, nobody is
-	// missing, because the district's own front desk records the office's answers. A unit of another district is
-	// written as "district:unit".
+	// The district chooses the other office by assigning the role need.Office to a unit. A unit of another district is
+	// written as "district:unit". If no unit is assigned, no staff is needed, because the district's own front desk
+	// records the office's answers.
 	for _, bound := range org.BoundUnits(procedure, need.Office) {
 		other, unit, isElsewhere := strings.Cut(bound, ":")
 		if !isElsewhere {
@@ -137,8 +137,10 @@ func (f *vacancyFinder) lacking(
 }
 
 // canAnswer reports whether a district has an officer who can handle a request that another district sends to the given
-// unit. The office parameter is the organisation of the receiving district. If the request only asks for an opinion, an
-// officer in any role will do.
+// unit. The office parameter is the organisation of the receiving district.
+//
+// The officer normally needs the role need.Role. If that equals need.Office, the request asks only for an opinion (the
+// office's advice on a case), which an officer in any role can give.
 func (f *vacancyFinder) canAnswer(office *organisation.View, unit, procedure string, need source.RoleNeed) bool {
 	if isOpinion := need.Role == need.Office; isOpinion {
 		need.Role = organisation.AnyRole

@@ -125,10 +125,11 @@ type Options struct {
 	Checkpoints checkpoint.Archive
 	// Calendars returns the auditor's own copy of the named shared calendar, like the Calendars field of
 	// [engine.Config]. A district could hide lateness by adding days off to its calendar. The audit uses the copy to
-	// expose this: it lists each version of a district's calendar without which a case would be late.
+	// find such additions, and lists each calendar version that has kept a case from being late.
 	//
-	// The audit first asks for the calendar that the district originally named. Failing that, it asks for "vietnam" if
-	// the district is in that time zone. If there is still no copy, it compares with the district's first calendar.
+	// The audit asks for the shared calendar on which the district's first calendar was based. Failing that, it asks
+	// for "vietnam" if the district is in that time zone. If there is still no copy, it compares later versions with
+	// the district's first calendar.
 	Calendars func(name string) (*calendar.Calendar, error)
 	// Period limits the audit's statistics to the cases that were received in that period. The statistics cover
 	// original due dates, and cases that were passed on without being worked on (buck-passing). Every case is still
@@ -177,8 +178,8 @@ func Replay(ctx context.Context, db store.Store, options Options) (auditview.Aud
 	if err != nil {
 		return auditview.Audit{}, errmap.Wrap(err)
 	}
-	// A second audit is needed only if a concurrent write could explain the discrepancy. It cannot explain corrupt log
-	// positions or cursors (isDamaged), or history that a restore has lost (IsLost).
+	// The audit above assumed that nobody was writing to the store. Its result stands if it found no discrepancy, or
+	// one that a concurrent write cannot cause: corrupt data (isDamaged), or history that a restore has lost (IsLost).
 	if isDamaged || result.FirstDiscrepancy == nil || result.IsLost() {
 		return result, nil
 	}
@@ -197,7 +198,8 @@ func Replay(ctx context.Context, db store.Store, options Options) (auditview.Aud
 	if result, err = replay.Audit(source, checkpoints); err != nil {
 		return auditview.Audit{}, errmap.Wrap(err)
 	}
-	// Rewrite the verdict after setting InUse. Otherwise it would claim more than this audit has checked.
+	// An audit of a store that is in use skips some checks. Set InUse and rebuild the summary sentence (Verdict), so
+	// that it does not claim those checks.
 	result.InUse = true
 	result.Verdict = result.Claim()
 	return result, nil

@@ -24,11 +24,11 @@ type Options = store.BackupOptions
 // Result describes a finished backup or restore.
 type Result struct {
 	store.BackupResult
-	// Damaged lists the cases that were copied although their database row, a journal entry or a personal value was
+	// Damaged lists the cases that were copied although their database row, a journal entry or some personal data was
 	// lost or altered.
 	Damaged []view.DamagedCase
-	// ExternalCases is the number of external cases (cases listed from other systems) that [Restore] skipped. Only a
-	// backup made by version 0.4.0 contains them.
+	// ExternalCases counts the cases handled in other systems that [Restore] found in the backup and skipped. Only
+	// version 0.4.0 stored such cases.
 	ExternalCases int
 }
 
@@ -47,8 +47,8 @@ type Result struct {
 //
 // Damaged cases are copied as they are, and listed in Result.Damaged. A lost entry is replaced by a placeholder, and a
 // lost database row is rebuilt from the journal. If damage cannot be traced to a case, Write fails with
-// [errs.ErrCorrupt]. Any damage raises the operator's alert "damage", except a lost personal value, which does not stop
-// officers from working on the case.
+// [errs.ErrCorrupt]. The engine also shows the operator an alert named "damage". It does not do so if only personal
+// data was lost, because officers can still work on such a case.
 //
 // # Relocating a district
 //
@@ -68,7 +68,7 @@ type Result struct {
 //   - [errs.ErrInvalid] for an audit copy if the destination is not a [store.CopyMarker];
 //   - [errs.ErrConflict] if a leaving district has unfinished work with a district that stays, such as an open request
 //     or an undelivered answer;
-//   - [errs.ErrUnavailable], before anything is copied, if the attachments seem to be read from the wrong place; see
+//   - [errs.ErrUnavailable], before anything is copied, if the attachment storage does not belong to this database; see
 //     admin.MarkAttachments.
 func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) (Result, error) {
 	host := core.Unwrap(e)
@@ -107,8 +107,8 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 		return Result{}, err
 	}
 
-	// Check that the attachments are read from the right folder. Otherwise every attachment would seem to be missing,
-	// and the backup would be made without them. The check is possible only if the folder has been marked.
+	// The attachment folder may have marker files that tie it to this database. Check them, so that a wrong folder does
+	// not silently give a backup without attachments.
 	copiesAttachments := opts.Attachments != nil && !opts.ForAudit
 	if marked, ok := host.Config.Attachments.(*attachment.Marked); ok && copiesAttachments {
 		if err := marked.CheckForCopy(ctx); err != nil {
@@ -133,12 +133,13 @@ func Write(ctx context.Context, e *engine.Engine, to store.Store, opts Options) 
 }
 
 // checkDestinationClock returns ErrInvalid unless the destination of a backup has the same kind of clock as the
-// engine's store: real or virtual (simulated). With the wrong kind, the backup would fail an audit.
+// engine's store: real or virtual (simulated). With the wrong kind, the copied timestamps would fail the integrity
+// check (audit).
 //
 // The source parameter describes the engine's store if that store is itself a backup. Otherwise source.At is zero.
 func checkDestinationClock(ctx context.Context, host *core.Engine, source store.Copy, to store.Store) error {
 	needsVirtual := host.Districts.IsVirtual
-	if !source.At.IsZero() { // a backup's clock is frozen, so use the kind of clock that its original had
+	if !source.At.IsZero() { // the store is itself a backup, so use the kind of clock that its original had
 		needsVirtual = source.Virtual
 	}
 	_, isVirtual, err := to.Now(ctx)
@@ -211,7 +212,8 @@ func IsOwn(ctx context.Context, e *engine.Engine, s store.Store) (bool, error) {
 // secret when it is created, so the secret must be the same in both stores.
 //
 // A database that was restored elsewhere has that secret too. However, each restore adds a record, called an epoch, to
-// the district's configuration log. So if the backup has such records, the engine's store must have the latest of them.
+// the district's configuration log. The engine's store must therefore also have the backup's latest epoch, if there is
+// one.
 func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, district string) (bool, error) {
 	ownSecret, ownErr := host.Store.Secret(ctx, district)
 	if errors.Is(ownErr, store.ErrNotFound) { // the engine's database does not have the district at all
@@ -221,8 +223,8 @@ func isOwnDistrict(ctx context.Context, host *core.Engine, backup store.Store, d
 	if err := errors.Join(ownErr, backupErr); err != nil {
 		return false, err
 	}
-	// The secrets differ if the backup is of an unrelated district with the same name. They also differ for an audit
-	// copy, which does not get the original's secret.
+	// The secrets differ if the backup is of an unrelated district with the same name. They also differ for a copy that
+	// was made for auditors, which omits the original's secret.
 	if !bytes.Equal(ownSecret, backupSecret) {
 		return false, nil
 	}
@@ -277,8 +279,8 @@ func logsToCopy(ctx context.Context, host *core.Engine, district string) ([]stri
 func copyError(err error) error {
 	if occupied, ok := errors.AsType[*storecopy.OccupiedError](err); ok {
 		refusal := errs.New(errs.ErrInvalid, "nothing was written, because the database already contains data of the district «%s»", occupied.District)
-		// The existing district is not in the backup, so the operator can still add a district from the backup by
-		// naming it.
+		// The district that is in the way is not in the backup. The operator can therefore still restore a single
+		// district alongside it.
 		if occupied.IsOther {
 			return refusal.WithHint("use an empty database, or name the district to add")
 		}
@@ -296,7 +298,7 @@ func copyError(err error) error {
 	}
 
 	switch {
-	// Entries dated in the future would stop the clock for the districts that are already in the store.
+	// The engine's time never goes backwards. Restoring entries from the future would freeze it for all districts.
 	case errors.Is(err, storecopy.ErrAhead):
 		return errs.New(errs.ErrInvalid, "the backup is dated in the future").
 			WithHint("check the clocks of both machines")

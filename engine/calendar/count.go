@@ -51,7 +51,7 @@ func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (t
 
 // AfterDue returns the time at which a timer will be overdue by a given amount, such as 1 working day. It is used to
 // schedule overdue reminders. For example, 1 working day after a due time of Monday 17:00 or Monday 24:00 is closing
-// time on Tuesday. Pauses do not count, and the result does not move forward if it falls on a closed day.
+// time on Tuesday. Pauses postpone the result. The result does not move forward if it falls on a closed day.
 //
 // It returns an *InputError if the amount has a cut-off time or the unit SameDay. Otherwise it behaves like
 // [Calendar.AtCount].
@@ -62,8 +62,8 @@ func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, 
 
 	start := due
 	if !l.Unit.isDuration() {
-		// A count of days skips the date on which it starts. Step back one tick, because otherwise a due time at 24:00
-		// would skip the following date.
+		// A count of days begins on the day after its start. Monday 24:00 is also Tuesday 00:00, so step back one
+		// microsecond to make Tuesday the first day.
 		start = due.Add(-Tick)
 	}
 	return c.AtCount(l, l.N, start, pauses)
@@ -150,11 +150,10 @@ func (c *Calendar) count(limit Limit, units int64, from time.Time, pauses []Paus
 // local microseconds, and the result is in days, both since 1970. Day zero is the date of the start, with two
 // exceptions:
 //
-//   - A limit may have a cut-off time, such as 15:00. If such a limit starts at or after the cut-off, or on a closed
+//   - An ordinary limit may have a cut-off time, such as 15:00. If it starts at or after the cut-off, or on a closed
 //     day, day zero is the next open day.
-//   - A "same day" limit is counted as one working day. If it starts early enough to be due that day, day zero is the
-//     day before, so that the date of the start is day one. Otherwise day zero is the date of the start, even with a
-//     cut-off.
+//   - A "same day" limit is counted as one working day. If it starts early enough to be due today, day zero is
+//     yesterday, so that today is day one.
 //
 // The provisional result reports whether day zero depends on a year whose days off are not decided yet.
 func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional bool, err error) {
@@ -173,8 +172,8 @@ func (c *Calendar) baseDate(limit Limit, start int64) (base int64, provisional b
 	}
 	meetsCutOff := c.isOpen(date) && start-date*day < cutOff
 
-	// A "same day" limit is due at today's closing time if the start is early enough, and otherwise on the next open
-	// day. Do not also advance the base of a late start, as the code below does, because that would add a second day.
+	// A "same day" limit that starts too late is due on the next open day. That must be day one, so day zero stays at
+	// the date of the start.
 	switch {
 	case limit.Unit == SameDay && meetsCutOff && start < c.endOf(date, limit.Ending):
 		return date - 1, c.anyProvisional(date, date), nil
@@ -233,12 +232,12 @@ func (c *Calendar) countOpenDays(ending Ending, base, n int64, pauses []Pause) (
 	return result{at: c.endOf(last, ending), provisional: c.anyProvisional(base+1, last)}, nil
 }
 
-// countDates returns the time at which a limit in calendar days or months is used up. The base parameter is day zero;
-// counting begins on the following day. The target parameter is the date on which the limit would end, at 24:00,
-// without pauses. Both are in days since 1970. Each date that ends during a pause extends the limit by one day.
+// countDates returns the time at which a limit in calendar days or months is used up. Dates are in days since 1970.
+// Counting begins on the day after base. Without pauses, the limit ends at 24:00 on the target date. Each date that
+// ends during a pause adds one day.
 //
-// Set isDue when computing a due date instead of a warning or reminder. A due date on a closed day moves to the next
-// open day. A calendar can turn that off with NoRollForward, but ending.RollsForward overrides the calendar.
+// Set isDue to compute a due date, which moves from a closed day to the next open day if c.rollsForward allows that.
+// Pass false to compute the time of a warning or reminder about a due date. Such a time never moves.
 func (c *Calendar) countDates(ending Ending, base, target int64, pauses []Pause, isDue bool) (result, error) {
 	for i := range pauses {
 		firstPaused := max(firstEnding(c.local(pauses[i].From)), base+1)
@@ -456,7 +455,8 @@ func (c *Calendar) atPercentOfDuration(limit Limit, percent int, start time.Time
 //   - 60 minutes before is Friday 16:00.
 //
 // Counting back months gives 24:00, as for days. Counting back working minutes gives the latest time at which that much
-// working time remains. Unlike [Calendar.DueDate], BeforeDue treats a due time at midnight as the start of a day.
+// working time remains. A due time of Friday 24:00 is read as Saturday 00:00, so days are then counted back from
+// Saturday.
 //
 // It returns an *InputError if the amount is invalid or has the unit SameDay. It returns a *RangeError if working time
 // would be counted outside the calendar's range, or if the result is before 2 January of the year 1, UTC.

@@ -11,6 +11,9 @@ import (
 
 // Data is the content of a calendar file: office hours, holidays and a time zone for a range of dates. Pass it to New
 // to get a Calendar that can compute due dates.
+//
+// Sessions holds the weekly office hours. Closures lists the holidays and other closed hours. Worked lists the days off
+// that are worked in exchange for another day.
 type Data struct {
 	Name        string      `json:"name"`    // such as "vietnam"
 	Edition     string      `json:"edition"` // the edition of the data, such as "2026-09"

@@ -14,7 +14,7 @@ import (
 )
 
 // Limit is a time limit of N units, such as 3 working days. N must be at least 1, except that [SameDay] accepts 0 or 1,
-// which mean the same.
+// which mean the same. Ending optionally changes when the last day ends, such as at 24:00 instead of closing time.
 //
 // CutOff is an optional time of day, such as 15:00. If it is set, a start at or after the cut-off, or on a day off, is
 // treated as received on the next working day. CutOff is in minutes after local midnight: 0 means no cut-off, and

@@ -72,13 +72,13 @@ type run struct {
 	provisional bool
 }
 
-// runs validates a question about a due time, and counts its time limit. Each count from a start time is called a run.
-// There is a single run, unless question.Restart makes the count start from zero after each pause.
+// runs validates the inputs for computing a due time, and counts the time limit. Each count from a start time is called
+// a run. There is a single run, unless question.Restart makes the count start from zero after each pause.
 //
 // It also normalises the question in place: times are truncated to microseconds, and pauses are sorted and merged.
 func (c *Calendar) runs(question *Question) ([]run, error) {
-	// An officer may have extended the "same day" limit of a real case, which raises its N above 1. Check would reject
-	// that, so validate a copy in which N is capped.
+	// Running marks the timer of a real case. An officer may have extended its "same day" limit to several days. Check
+	// allows at most 1 for that unit, so validate a copy in which N is capped.
 	limit := question.Limit
 	if question.Running && limit.Unit == SameDay {
 		limit.N = min(limit.N, 1)
@@ -94,8 +94,7 @@ func (c *Calendar) runs(question *Question) ([]run, error) {
 	}
 	question.Pauses = pauses
 
-	// restartedRuns would reject an extended "same day" limit. That does not arise, because callers do not set both
-	// Running and Restart.
+	// Callers never set both Running and Restart, so restartedRuns need not handle an extended "same day" limit.
 	if question.Restart {
 		return c.restartedRuns(question)
 	}

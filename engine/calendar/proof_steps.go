@@ -22,8 +22,8 @@ type walk struct {
 // day.
 const longDays = 100
 
-// proof returns the date-by-date explanation of one count of a time limit, from its start to its due time. If a pause
-// restarted the count, the caller must record that in the result's Ended field.
+// proof returns the date-by-date explanation of one count of a time limit (w.run), from its start to its due time. If a
+// pause cut the count short, the caller must put the start of that pause in the result's Ended field.
 func (w *walk) proof() RunProof {
 	proof := RunProof{Start: w.run.start, Full: nilIfZero(w.run.due)}
 	w.steps = []Step{} // encoded as [] instead of null in JSON
@@ -38,7 +38,8 @@ func (w *walk) proof() RunProof {
 	if err != nil { // cannot happen, because computing the due time would have failed first
 		return proof
 	}
-	// For "same day" the start date itself may count, so NotCounted stays nil.
+	// Counting begins after the base date, so show that date as not counted. Moved means that a cut-off time made it
+	// later than the start date. Omit both for "same day", where the start date itself may count.
 	if w.limit.Unit != SameDay {
 		proof.NotCounted = new(Date(base))
 		proof.Moved = base != dayOf(start)

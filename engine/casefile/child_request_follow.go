@@ -139,9 +139,9 @@ func (c *Case) EarliestEffect(event string) time.Time {
 // IsSuspendedByParent reports whether the case is a child case that is suspended because its parent was suspended.
 func (c *Case) IsSuspendedByParent() bool { return c.Suspension.Event == journal.EventParentSuspended }
 
-// IsSuspensionProlonged reports whether a child case may not end its own suspension, because its parent has since been
-// suspended too. The child must then wait for the parent to resume. The result is false once the parent no longer needs
-// the child, because the parent will then never resume it.
+// IsSuspensionProlonged reports whether c, a suspended child case, must stay suspended until its parent resumes. That
+// happens if c was suspended first, and its parent was suspended afterwards. The result is false once the parent no
+// longer needs c (c.Notified), because the parent will then send no resumption.
 func (c *Case) IsSuspensionProlonged() bool {
 	return c.Fold.Followed.prolongs && !c.IsSuspendedByParent() && !c.Notified
 }

@@ -150,20 +150,20 @@ func (c *Case) applyReopening(reopening *journal.Entry) {
 	c.Fold.MinExpect = reopening.Seq
 
 	// A timed action, such as a timeout, may have fallen due between the undone entry and the reopening. Such an action
-	// is normally backdated to when it fell due. Date it at the reopening instead in these situations:
+	// is normally backdated to when it fell due. NotBefore makes it take effect at the reopening instead in two
+	// situations:
 	//
-	//   - A child has ended since, or this is a rollback. Backdating could assign the case to somebody at a time when
-	//     they could not have had it.
-	//   - The entry states when the applicant brought documents. Backdating could put the action before those
-	//     documents.
+	//   - This is a rollback, or a child has ended since the snapshot. Nobody must be made responsible for the case at
+	//     a time when they could not work on it.
+	//   - The entry states when the applicant brought documents. The action must not precede those documents.
 	c.Fold.NotBefore = calendar.Later(c.Fold.NotBefore, reopening.Gap.From)
 	if hasChildEnded || !reopening.Correction.Stated.IsZero() {
 		c.Fold.NotBefore = reopening.At
 	}
 
-	// This case may be a request that the asked office has reopened by itself. Record when, so that the office gets
-	// time to answer before the request can time out. That does not apply while the case waits for somebody else. (If
-	// the parent or a child caused the reopening, reopening.Child.ID names that case.)
+	// If c is a child case, its own office may have reopened it. Record when, so that the office gets time to answer
+	// before c can time out. That is not needed while c waits for somebody else. (reopening.Child.ID is set only if c's
+	// parent or child caused the reopening.)
 	isReopenedByOwnOffice := c.Parent.Case != "" && reopening.Child.ID == ""
 	if isReopenedByOwnOffice && c.Wait == "" {
 		c.Fold.RequestReopened = reopening.At
@@ -412,9 +412,9 @@ func (c *Case) HasClosed(ch *Child) bool {
 	return c.Ended() && ch.IsClosedAfter(c.Fold.Ending.Seq)
 }
 
-// IsClosedAfter reports whether the child case ended because its parent told it to stop, later than entry seq of the
-// parent's journal. Such a child can be reopened together with the parent. A child that timed out by itself does not
-// count, even if it is treated as recalled (see [Child.IsCrossed]).
+// IsClosedAfter reports whether the parent case told this child case to stop, and recorded the child's end after entry
+// seq of the parent's journal. Such a child can be reopened together with the parent. The result is false for a child
+// that timed out; see [Child.IsCrossed].
 func (ch *Child) IsClosedAfter(seq int64) bool {
 	return ch.EndedSeq > seq && ch.IsRecalled && !ch.IsCrossed
 }
@@ -451,16 +451,15 @@ func (c *Case) passChildrenTo(before *Case, e *journal.Entry) {
 // The before parameter is the snapshot. The was parameter is the snapshot's record of the child, and the child
 // parameter is c's current record, which may be modified.
 func (c *Case) passChildTo(before *Case, was, child *Child) {
-	// undoneEndSeq is set if c acted on the child's answer, the child was then reopened, and a head has yet to decide
-	// whether to roll c back. If the snapshot is from before c acted on that answer, there is nothing left to roll
-	// back.
+	// If c acts on a child's answer and the child is then reopened, a unit head must decide whether to roll c back.
+	// undoneEndSeq marks that pending decision. It is no longer needed if the snapshot is from before c acted.
 	if child.undoneEndSeq > before.Fold.VisitSeq {
 		child.undoneEndSeq = 0
 	}
 
-	// IsReturnDeclined is set if a head has declined such a rollback, and makes c ignore the child's later answers. If
-	// the snapshot is from before c acted on the answer, forget any decline that was made since the snapshot. A
-	// snapshot in which undoneEndSeq is set is from after c acted, even if the child is open in it.
+	// If the head decided against the rollback (IsReturnDeclined), c ignores the child's later answers. Forget that
+	// decision if it was made after the snapshot, and c had not yet acted on the answer in the snapshot. If
+	// was.undoneEndSeq is set, c had already acted.
 	hadNotActed := was.Open() || was.EndedSeq > before.Fold.VisitSeq
 	if was.undoneEndSeq == 0 && hadNotActed {
 		child.IsReturnDeclined = child.IsReturnDeclined && was.IsReturnDeclined
@@ -473,9 +472,8 @@ func (c *Case) passChildTo(before *Case, was, child *Child) {
 		child.replaced = before.valuesNamed(child.replaced)
 
 		answer := c.Data
-		// c may have repeated the request, and c.Data may then hold the answer to the later request. Use child.returned
-		// instead, which holds this child's own values from the time of the repetition, if it had answered by then. If
-		// the repetition was undone, this child is current again and child.returned is out of date.
+		// If c has since asked the same office again, c.Data may hold the newer answer. This child's own values were
+		// then saved in child.returned, so use those, unless the newer request has been undone.
 		if child.returned != nil && !c.IsCurrent(child) {
 			answer = child.returned
 		}
@@ -484,16 +482,16 @@ func (c *Case) passChildTo(before *Case, was, child *Child) {
 		}
 	}
 
-	// child.withheld holds an answer that c ignored, because the request did not count when the answer arrived. If the
-	// request counts in the snapshot, apply those values now, because the child has ended and will not send them again.
+	// child.withheld holds an answer that c ignored, as when a newer request had replaced this child. If the snapshot
+	// does want that answer, apply it now, because the child has ended and will not send it again.
 	if child.withheld != nil && !child.IsSetAside() && IsCurrentAmong(c.Children[:len(before.Children)], child) {
 		before.takeWithheld(child)
 	}
 }
 
-// takeWithheld copies the values of child case ch's answer into c.Data. The case ignored those values when they
-// arrived, because the request did not count then, and kept them in ch.withheld. takeWithheld is called when a
-// reopening makes the request count again. It saves the overwritten values in ch.replaced.
+// takeWithheld applies an answer from child case ch that c ignored when it arrived, as when a newer request had
+// replaced ch. It is called when a reopening makes c need that answer after all. It moves the values from ch.withheld
+// into c.Data, and saves the overwritten values in ch.replaced.
 func (c *Case) takeWithheld(ch *Child) {
 	ch.replaced = c.valuesNamed(ch.withheld)
 	for _, d := range ch.withheld {

@@ -19,7 +19,8 @@ type FoldState struct {
 	// NotBefore is the earliest time to which a timed action, such as an automatic transition, may be backdated.
 	NotBefore time.Time
 	// WatchesPromise enables warnings about the new date that an office promises when it apologises for a delay. It is
-	// false if the last entry was written under rules edition 4, which scheduled no such warnings.
+	// false if the last entry was written under the oldest rules, [journal.FirstRulesEdition], which had no such
+	// warnings.
 	WatchesPromise bool
 
 	VisitSeq         int64            // sequence number of the entry that entered the current state
@@ -28,13 +29,14 @@ type FoldState struct {
 	RefusedReturns   []loop.Handover  // attempts to send the case back that were refused in this state visit
 	ParentTransition string           // the transition that this child case must make because its parent ended, or ""
 	AwaitsDocuments  bool             // the case began this wait by requesting documents
-	// RequestReopened is when the asked office reopened this child case, if that happened in the current state visit.
+	// RequestReopened is set in a child case that its own office has reopened during the current state visit. It is the
+	// time of that reopening.
 	RequestReopened time.Time
 
 	// Visits records each finished visit to a step, so that a case which returns to a step gets only the unused time.
 	// It is cleared when the steps get their full time again; see [Case.RenewsSteps].
 	Visits         []sla.StateVisit
-	Deadlines      []PassedDeadline // expiries, missed targets and warnings that were not retracted
+	Deadlines      []PassedDeadline // timer expiries, missed internal targets and warnings, unless retracted
 	Actions        []Action         // who made which transition
 	lastUnits      []RoleUnit       // the unit that last had the case in each role
 	LastOfficers   []LastOfficer    // who last had the case in each role and unit, the latest last
@@ -74,8 +76,8 @@ type FoldState struct {
 	// only in the snapshot that a reopening restores. A later receipt gives later due dates, so the reopening must
 	// retract any of the snapshot's expiries that no longer hold.
 	HasPostponedReceipt bool
-	// endingBreaksOriginalDue reports that the last transfer came too late to pass the original due date on to the next
-	// district; see [journal.Entry.BreaksOriginalDue].
+	// endingBreaksOriginalDue reports that the case was last transferred too late for the next district to be held to
+	// the applicant's original due date; see [journal.Entry.BreaksOriginalDue].
 	endingBreaksOriginalDue bool
 	// leftLate reports that the case had missed a limit at its last transfer, even if that has been excused since.
 	leftLate bool

@@ -15,7 +15,8 @@ import (
 // Pauses and extensions can make the legal due date later than the original due date.
 type OriginalDueStatus string
 
-// Values of OriginalDueStatus. A case has the first status that applies.
+// Values of OriginalDueStatus. The original due date is the earliest that the applicant was given. The legal due date
+// includes pauses and extensions, and so may be later. A case has the first status that applies.
 const (
 	// OriginalDueLate means that the case missed its legal due date.
 	OriginalDueLate OriginalDueStatus = "late"
@@ -23,8 +24,8 @@ const (
 	OriginalDuePending OriginalDueStatus = "pending"
 	// OriginalDueKept means that the case was granted or refused by its original due date.
 	OriginalDueKept OriginalDueStatus = "kept"
-	// OriginalDueConfirmed means that the original due date was missed, but that postponements attested by somebody
-	// other than the office cover the delay.
+	// OriginalDueConfirmed means that the original due date was missed, but that somebody outside the office, such as
+	// the applicant, can confirm the reasons for the delay.
 	OriginalDueConfirmed OriginalDueStatus = "confirmed"
 	// OriginalDueUnconfirmed means that the original due date was missed, and that only the office's own records
 	// justify the delay.
@@ -56,8 +57,10 @@ type OriginalDueLedger struct {
 	isWaitRepeated bool
 }
 
-// Step updates the ledger with e, the entry that has just been applied to c. It returns the attester of e: the party,
-// such as the applicant or the office itself, who can confirm that what e records really happened.
+// Step records how entry e affects the due dates of c's timers: it notes each timer's first due date and any
+// postponement. Call it just after e has been applied to c.
+//
+// It returns the party who can confirm that what e records really happened, such as the applicant or the office itself.
 func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 	if e.Kind == journal.Opened {
 		l.OriginalDues = inheritedOriginalDues(c.Predecessor.OriginalDues)
@@ -82,11 +85,11 @@ func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 	return move.AttestedBy
 }
 
-// follow updates the ledger's record of one timer after entry e. The record (promise, in the code) holds the timer's
-// original due date and every postponement of that date. It is created when the timer first has a due date.
+// follow updates one timer's element of l.OriginalDues after entry e. The element holds the timer's original (soonest)
+// due date and every postponement of that date. It is added when the timer first has a due date.
 //
-// If e has made the due date later, follow adds a postponement. That is a copy of the move parameter, with the new date
-// filled in. If e undoes earlier entries, follow removes their postponements.
+// If e has made the due date later, follow fills in the new date in move, and records move as a postponement. If e
+// undoes earlier entries, follow removes their postponements.
 func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move journal.Postponement) {
 	i := slices.IndexFunc(l.OriginalDues, func(p journal.OriginalDue) bool { return p.Timer == timer.Name })
 	if i < 0 {
@@ -114,8 +117,9 @@ func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move jour
 		promise.MoveDate(move)
 		promise.NextAttester = ""
 	case timer.Paused() && move.AttestedBy == journal.AttestedByOffice && promise.GainsInPause(e):
-		// The office has gained time during a pause, but the new due date is known only when the pause ends. Attribute
-		// that postponement to the office, because whoever ends the pause cannot attest to it.
+		// The entry postpones a paused timer, as an extension does, and only the office can confirm the reason. The new
+		// due date is known only when the pause ends. Make sure that the postponement is then attributed to the office,
+		// and not to whoever ends the pause.
 		promise.NextAttester = journal.AttestedByOffice
 	}
 }
@@ -123,13 +127,14 @@ func (l *OriginalDueLedger) follow(timer *sla.Timer, e *journal.Entry, move jour
 // attesterOf returns the attester of entry e: the party who can confirm that what e records really happened. This
 // matters if e postpones a due date, because the office gains from the postponement. The attester is:
 //
-//   - the applicant, if they acted personally, and not with the code on the receipt, which the office knows too;
+//   - the applicant, if they acted personally. Using the access code printed on their receipt is not enough, because
+//     the office knows that code too;
 //   - another district, if it answered a request;
 //   - the procedure, if a wait that it prescribes ran out;
 //   - otherwise only the office itself.
 //
-// An automatic transition that immediately follows a command or a child case's answer has the same attester as that
-// cause. vouch remembers the cause's attester in l.cause.
+// A command or a child case's answer can trigger an automatic transition at once. That transition gets the attester of
+// its trigger, which attesterOf saves in l.cause.
 func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attester {
 	attester := journal.AttestedByOffice
 	isConsequence := e.Actor == journal.Engine && e.At.Equal(l.causeAt) &&
@@ -200,12 +205,13 @@ func (p *PredecessorBuilder) noteOriginalDues(e *journal.Entry) {
 	}
 }
 
-// originalDuesToInherit returns the original due dates that a new case inherits from the earlier case, so that applying
-// again does not hide how long the applicant has waited. It returns nil if the earlier case was granted, was voided as
-// a duplicate, or is still open and has issued no refusal.
+// originalDuesToInherit returns, for each timer, the soonest due date that the earlier case had and the postponements
+// of that date. A new case for the same application inherits them, so that applying again does not hide how long the
+// applicant has waited. The result is nil if the earlier case was granted, was voided as a duplicate, or is still open
+// and has issued no refusal.
 //
-// The new case's due date will count as a postponement. Each result's NextAttester says who can confirm the reason for
-// that postponement, which is the ending of the earlier case.
+// A later due date in the new case is treated as one more postponement, caused by the end of the earlier case. Each
+// result's NextAttester says who can confirm that cause.
 func (p *PredecessorBuilder) originalDuesToInherit() []journal.OriginalDue {
 	isAtWork := !p.c.Ended() && !p.isRefused
 	if isAtWork || p.c.Outcome == procedure.Done || p.c.IsDuplicate() {

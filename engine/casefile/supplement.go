@@ -70,8 +70,9 @@ func (c *Case) IsRepeatedRequest(e *journal.Entry) bool {
 	return e.Rules >= deskEdition && slices.Contains(e.Issued, procedure.SupplementRequest) && c.AreUploaded(e.Lacks)
 }
 
-// AreUploaded reports whether the applicant has just sent all the named documents online, so that the office may
-// request them again; see [Case.IsRepeatedRequest]. It returns false if documents is empty.
+// AreUploaded reports whether the applicant has just sent all the named documents online. Such a file may turn out to
+// be unreadable, so the office may request it once more; see [Case.IsRepeatedRequest]. AreUploaded returns false if
+// documents is empty.
 func (c *Case) AreUploaded(documents []string) bool {
 	isOther := func(name string) bool { return !slices.Contains(c.Fold.Uploaded, name) }
 	return len(documents) > 0 && !slices.ContainsFunc(documents, isOther)
@@ -79,15 +80,15 @@ func (c *Case) AreUploaded(documents []string) bool {
 
 // Supply records that a wait for the applicant ended because the applicant responded, usually by supplying documents.
 // It holds what is needed to correct the time of that response later, as when an officer entered the documents a day
-// after they arrived.
+// after they arrived. Seq is the entry that recorded the response, and Assignee is who had the case during the wait.
 type Supply struct {
 	Seq int64
 	// Awaited is when the wait began, Came is when the applicant responded, and Entered is when entry Seq recorded the
 	// response. Came lies between the other two times.
 	Awaited, Came, Entered time.Time
 	Assignee               journal.Assignee
-	// Timers lists the declared timers that started or resumed at Came. Only the Timer, Kind and Run of each element
-	// are used.
+	// Timers lists the timers, other than the step timer, that started or resumed at Came. Only the Timer, Kind and Run
+	// of each element are used.
 	Timers []sla.Change
 }
 

@@ -10,9 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// GrantedTime records one extension of a timer, so that an officer can later correct or remove the extension.
+// GrantedTime records one extension of a timer, so that an officer can later correct or remove the extension. A case
+// that replaces a voided (cancelled) case inherits that case's extensions. The run field says which start of the timer
+// the extension belongs to, counting from 1.
 type GrantedTime struct {
-	Seq   int64  // the entry that granted the extension, or the opening that inherited it from a voided case
+	Seq   int64  // the entry that granted the extension, or the opening entry if the extension was inherited
 	event string // the event of the transition that granted the extension
 	state string // the state in which that transition was made; "" if the extension was inherited
 	Timer string
@@ -147,14 +149,14 @@ func (c *Case) correctGranted(timer *sla.Timer, change *sla.Change) {
 			index = i
 		}
 	}
-	if index < 0 { // no record exists for a step that began with or after the extension
+	if index < 0 { // the step timer has no record if the current step did not gain from the extension
 		return
 	}
 
 	c.Fold.Granted = slices.Clone(c.Fold.Granted) // copies of the case share the list
 	granted := &c.Fold.Granted[index]
-	// Correct timer.Past too, because a case that replaces this one inherits the extensions from there. The step timer
-	// is never inherited.
+	// Correct the timer's history (timer.Past) too. If this case is ever voided, its replacement inherits the
+	// extensions from that history. The step timer is never inherited.
 	if timer.Name != sla.StepTimer {
 		timer.CorrectPastExtension(change.Added)
 	}

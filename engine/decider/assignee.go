@@ -88,12 +88,12 @@ func (d *decider) nextAssignee(next transitionPlan, named string) (journal.Assig
 // parameter lists the units that have the role. The result may be "" or missing from that list, so the caller must
 // check it.
 //
-// The default is the unit that last had the case in the role, unless the case is passing between two ranks of one body.
-// For example, officer@finance and head@finance are such ranks. The case then stays in its current unit in two
-// situations, provided that this unit has the role:
+// The default is normally the unit that last had the case in the role. But a role may be written "rank@body", where the
+// body is a department or agency. When the case moves within one body, as from officer@finance to head@finance, it
+// stays in its current unit if that unit has the new role and either:
 //
-//   - It is leaving the rank of officer, and so should reach that officer's own head.
-//   - It has no valid unit to return to.
+//   - the current rank is officer, because the case should reach that officer's own head; or
+//   - the case has no valid unit to return to.
 func (d *env) defaultUnit(role string, bound []string) string {
 	last := d.view.CurrentUnit(d.c.Fold.LastUnit(role))
 	if d.isBeforeEdition6() {

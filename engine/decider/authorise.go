@@ -146,13 +146,14 @@ func (d *env) hasRole(officer, role string) bool {
 // checkRestrictions makes the checks that apply once the actor is known to have the right role for transition. whom is
 // the person on whose behalf the actor acts, or "". It refuses the command if:
 //
-//   - the actor or whom made an earlier transition that is listed in not_by (separation of duties);
+//   - the actor or whom made an earlier transition that is listed in transition.NotBy, as when an officer would approve
+//     their own draft;
 //   - the case is a request for an opinion that the actor or whom asked for;
 //   - the transition is for another office to make, and that office is still working on it;
 //   - the actor is a program that is not permitted to do the current task;
-//   - the transition has already been made as often as at_most allows.
+//   - the transition has already been made as often as the procedure allows (at_most).
 func (d *env) checkRestrictions(transition *procedure.Transition, whom string) error {
-	// IsUnwitnessed means that the sender can name any actor, so an officer could evade not_by by using a colleague's
+	// IsUnwitnessed means that the sender can name any actor, so an officer could evade NotBy by using a colleague's
 	// name. The applicant and a program cannot, because each has one fixed ID.
 	if d.cmd.IsUnwitnessed && len(transition.NotBy) > 0 && journal.IsOfficer(d.cmd.Actor) {
 		return d.refuse(casefile.CodeSeparation, textUnwitnessed)
@@ -170,7 +171,7 @@ func (d *env) checkRestrictions(transition *procedure.Transition, whom string) e
 		return withArg(d.refuse(casefile.CodeNotYours, textOtherTask), "by", strings.Join(transition.By, ","))
 	}
 
-	// not_by bars whoever has made one of the listed transitions.
+	// NotBy bars whoever has made one of the listed transitions.
 	for _, earlier := range d.c.Fold.Actions {
 		byActor := earlier.Person == d.cmd.Actor
 		byPrincipal := whom != "" && earlier.Person == whom

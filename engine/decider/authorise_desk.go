@@ -13,8 +13,8 @@ import (
 // issue its receipt, and serve the applicant whenever that case waits for them. Such an officer may never send a
 // built-in command.
 //
-// The officer's job and any mergers of their district are recorded only in that district's configuration log. The
-// caller of Decide must therefore check those facts, and an audit's replay cannot.
+// allowsOtherDesk does not check that the officer really works at the desk that opened the case. That takes the other
+// district's configuration log, so the caller of Decide must check it, and an audit's replay cannot.
 func (d *env) allowsOtherDesk(by []string) bool {
 	// Districts receive applications for each other only within a province, and only if the procedure allows it.
 	if !d.m.IsReceivedAnywhere() || d.view.Province() == "" {
@@ -34,8 +34,8 @@ func (d *env) allowsOtherDesk(by []string) bool {
 		return false
 	}
 
-	// Many procedures issue the receipt in a separate transition just after the opening. Allow that too, because at the
-	// counter the two are one act.
+	// Many procedures issue the receipt in a separate transition from the case's first state (Visits == 1). Allow that
+	// too, because at the counter it is part of opening the case.
 	completesReception := d.c.Visits == 1 && d.onlyReceives(transition)
 	// Once the requested documents are supplied, the wait is over and the next transition is the assignee's work.
 	awaitsApplicant := state.WaitsFor == procedure.WaitsForApplicant && !d.c.Supplied
@@ -43,8 +43,8 @@ func (d *env) allowsOtherDesk(by []string) bool {
 		return false
 	}
 
-	// The desk's roles are those that may open a case. Open.By may also name the applicant or the parent case, but
-	// these are not roles, so the other desk cannot make a transition that only they may make.
+	// Treat the officer as having every role that may open a case. Open.By may also list the applicant or the parent
+	// case, which are not roles and so do not count.
 	return slices.ContainsFunc(by, func(role string) bool {
 		// ByAssignee stands for the assignee's role, unless the case is locked to one officer.
 		if role == procedure.ByAssignee && !d.c.Assignee.IsLocked() {

@@ -200,10 +200,13 @@ var ErrNotRelated = errors.New("decider: the delivery is not from a child or the
 
 // decideDelivery handles the command if it is a delivery: a message that the engine itself sends to a case, usually
 // about a related case, such as "your child case has ended". It returns done == false for any other command, which the
-// caller must then handle. The opening of a child case is handled like any other opening, and not here.
+// caller must then handle.
+//
+// It handles an opening only if that continues a case that another district has transferred, so the caller must open a
+// child case. It handles a reopening only if that undoes a transfer that the receiving district refused.
 func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
-	// Deliveries skip authorisation, so an outside command must never be taken for a delivery. An outside command has
-	// an ID, or has a person as its actor.
+	// Deliveries skip authorisation, so they must be told apart from outside commands. An outside command has an ID, or
+	// has a person as its actor.
 	if d.cmd.ID != "" || journal.IsPerson(d.cmd.Actor) {
 		return false, nil
 	}
@@ -229,7 +232,8 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 			return true, d.applyPassedCorrection(now)
 		}
 	case journal.EventExclude:
-		if d.cmd.Actor == journal.Parent { // only a parent case passes on an exclusion; one from Engine must be refused
+		// the parent has barred an officer; the same command from Engine must be refused
+		if d.cmd.Actor == journal.Parent {
 			return true, d.takeExclusion(now)
 		}
 	case journal.EventChildEnded:
@@ -249,8 +253,9 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 }
 
 // childEnded handles the engine's message that a child case, such as a request for another office's opinion, has ended.
-// It writes an entry in the parent with the child's outcome and the values that the child returns. It ignores a
-// repeated or outdated message.
+// It writes an entry in the parent with the child's outcome and the values that the child returns. The entry also notes
+// whether a timeout may have been unfair to that office; see isCrossed. childEnded ignores a repeated or outdated
+// message.
 func (d *decider) childEnded(now time.Time) error {
 	end := d.cmd.End
 	if end == nil || d.c.Child(end.Case) == nil {
@@ -300,12 +305,12 @@ func (d *decider) childEnded(now time.Time) error {
 	}
 	entry.Data = appendRenamed(entry.Data, end.Data, returnedFields(d.m, child))
 
-	// The answer does not count if a later request has replaced this one. Nor does it count if the child is set aside,
-	// which means that the case acted on an earlier answer and the child was then reopened.
+	// The answer does not count if a later request has replaced this one. Nor does it count if this case has already
+	// acted on an earlier answer, and the child was then reopened (IsSetAside).
 	//
-	// Record the values of such an answer without applying them. In a ChildEnded entry, WasActedOn marks them as
-	// withheld. The case applies them if it is later rolled back to a point at which the request counted. An answer to
-	// a replaced request needs no mark if it has no values.
+	// Record the values of such an answer, but set WasActedOn so that they are not copied into this case. They are
+	// copied only if the case is later rolled back to a point at which the request counted. An answer to a replaced
+	// request needs no such flag if it has no values.
 	answersReplacedRequest := !d.c.IsCurrent(child) && len(entry.Data) > 0
 	if child.IsSetAside() || answersReplacedRequest {
 		entry.Child.WasActedOn = true
@@ -352,8 +357,8 @@ func declaration(m *procedure.Machine, ch *casefile.Child) *procedure.Child {
 		return state.Child(ch.Name)
 	}
 
-	// An officer may ask for an opinion in a state that does not declare it. Any state's declaration will do, because
-	// they differ only in their conditions.
+	// An officer may ask another office for its opinion even in a state that does not declare that request. Any state's
+	// declaration will do, because they differ only in their conditions.
 	for _, state := range m.States {
 		if declared := state.Child(ch.Name); declared != nil && declared.IsOpinion() {
 			return declared

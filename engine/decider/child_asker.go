@@ -18,8 +18,8 @@ import (
 // askersOf returns the officers who count as asking for the opinion called name, which the draft entry e requests from
 // another office. These officers may not give the opinion themselves. The result is sorted.
 //
-// Officers who asked for the same opinion earlier are included. Otherwise they could have a colleague repeat the
-// request, and then withdraw the other office's objection themselves.
+// Officers who asked for the same opinion earlier are included. This stops an officer who got an unfavourable answer
+// from having a colleague ask again, and then answering that request themselves.
 func (d *env) askersOf(e *journal.Entry, name string) []string {
 	// If no officer makes this transition, as when it is automatic, the last officer who made a transition counts as
 	// asking.
@@ -83,22 +83,25 @@ func (d *env) refuseIfAsker(officer string) error {
 	return withArg(d.refuseWithNames(casefile.CodeSeparation, reason, journal.EventOpen), "officer", officer)
 }
 
-// isHeldInAnyRole reports whether the case is a request for an opinion that any officer of the asked unit may answer,
-// whatever their role. The district's usual mapping of roles to units does not apply if:
+// isHeldInAnyRole reports whether the case is a request for an opinion that any officer of the asked unit may answer.
+// Normally the officer needs the role that the procedure names, but that role cannot be used in these situations:
 //
-//   - another district asked, because a role of the same name may mean something else here;
-//   - the opinion is advisory (not declared by the procedure), because no district maps its role;
-//   - the asking unit records an outside office's answer itself, because that unit lacks the office's role.
+//   - Another district asked, and a role of the same name may mean something else here.
+//   - An officer chose the unit freely (IsAdvisory), so the district has given the role to no unit.
+//   - The asking unit records an outside office's answer itself (AtDesk), and does not have that office's role.
 func (d *env) isHeldInAnyRole() bool {
 	isFromElsewhere := d.c.Parent.District != d.c.District
 	return d.m.IsOpinion() && (isFromElsewhere || d.m.IsAdvisory() || d.c.AtDesk != "")
 }
 
-// askedAssignee returns the assignee for a request for an opinion, when any officer of the asked unit may answer it;
-// see isHeldInAnyRole. The named parameter is the asked unit. The assignee is that unit, or its successor if it was
-// dissolved, with the role [organisation.AnyRole]. askedAssignee returns a refusal if there is no such unit.
+// askedAssignee returns the assignee of a child case in which a unit is asked for its opinion, when any officer of that
+// unit may answer; see isHeldInAnyRole. The next parameter is the transition being made, and named is the asked unit.
+//
+// The assignee is that unit, or its successor if it was dissolved, with the role [organisation.AnyRole]. askedAssignee
+// returns a refusal if there is no such unit.
 func (d *decider) askedAssignee(next transitionPlan, named string) (journal.Assignee, error) {
-	// A request that is addressed only to a district names no unit. Use the first unit that has the opinion's role.
+	// A request that is addressed only to a district names no unit. Use the first unit that has the role which owns the
+	// destination state.
 	if bound := d.view.BoundUnits(d.m.Name, next.to.Owner); named == "" && len(bound) > 0 {
 		named = bound[0]
 	}

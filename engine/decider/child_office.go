@@ -35,7 +35,8 @@ import (
 // office.
 func (d *decider) officeIn(state *procedure.State, choice unitChoice) journal.Office {
 	switch {
-	case d.c.AtDesk != "": // this case records another office's opinion, and that office is the owner of its only step
+	// this child case only records an outside office's answer, and its state's owner names that office
+	case d.c.AtDesk != "":
 		return journal.Office{Name: state.Owner}
 	case state.WaitsFor != procedure.WaitsForAgency:
 		return journal.Office{}
@@ -54,9 +55,9 @@ func (d *decider) officeIn(state *procedure.State, choice unitChoice) journal.Of
 // The returned unit is "" if the receiving district chooses the unit. Both results are "" if the office has no district
 // in the system.
 func (d *decider) addressOf(declared *procedure.Child, choice unitChoice) (district, unit string, err error) {
-	// IsRequest is true of a child without a procedure of its own, such as a request for an opinion. Such a child has
-	// no units to choose from if no unit has its role, or if a field names its district. Refuse a named unit rather
-	// than silently ignore it.
+	// IsRequest is true of a child without a procedure of its own, such as a request for an opinion. declared.At names
+	// either the role of the office to ask, or a field that holds its district. There are no units to choose from if it
+	// names a field, or a role that no unit has. Refuse a named unit then, rather than silently ignore it.
 	hasUnits := len(d.unitsToAsk(declared)) > 0
 	if declared.IsRequest() && !hasUnits && choice.unitOf(declared.Name) != "" {
 		return "", "", d.refuseUnit(casefile.UnitPrefix + declared.Name)
@@ -68,8 +69,8 @@ func (d *decider) addressOf(declared *procedure.Child, choice unitChoice) (distr
 	case declared.IsAtField:
 		return d.districtInField(declared), "", nil
 	case declared.IsRequest() && !hasUnits:
-		// No unit has the office's role, so this case's own unit acts for the office. That is impossible for a child
-		// with a procedure of its own, which pickUnitToAsk refuses below.
+		// No unit has the role declared.At, so this case's own unit records the office's answer. That is impossible for
+		// a child with a procedure of its own, which pickUnitToAsk refuses below.
 		return "", "", nil
 	}
 
@@ -103,8 +104,8 @@ func (d *decider) requestSteps(entry *journal.Entry, state *procedure.State, cho
 	// The request would carry all the case's values and documents, which only the readers of a confidential case may
 	// see.
 	if d.m.Confidential {
-		// No request is sent, so the journal would not record a unit that the command names. Refuse such a unit,
-		// because an audit could not replay the command without it.
+		// No request is sent, so refuse a command that names a unit for it. The journal would not record that unit, and
+		// an audit could not rebuild the command.
 		if choice.unitOf(state.Name) != "" {
 			return d.refuseUnit(casefile.UnitPrefix + state.Name)
 		}
@@ -122,8 +123,8 @@ func (d *decider) requestSteps(entry *journal.Entry, state *procedure.State, cho
 	}
 	entry.ChildRequests = append(entry.ChildRequests, req)
 
-	// An earlier visit to this state may have left a request that is open again, because the office has reopened it.
-	// Recall that request. A request from the current visit is recalled by recallSteps instead, and the office must not
+	// The case may have been in this state before, and the office may have reopened the child case from that visit.
+	// Cancel that child. Skip a child from the current visit, which recallSteps cancels, so that the office does not
 	// get two notices.
 	if casefile.CurrentAmong(d.c.Children, req.Name) != d.c.StepsRequest() {
 		d.recallReplaced(entry, req.Name)
@@ -131,15 +132,15 @@ func (d *decider) requestSteps(entry *journal.Entry, state *procedure.State, cho
 	return nil
 }
 
-// giveToDesk is called when another office cannot receive the request req. It readdresses the request to this case's
-// own unit, whose officers then record the other office's answer on its behalf. That unit is the assignee in the given
-// draft entry. The why parameter says why the office cannot be asked directly.
+// giveToDesk readdresses the request req to this case's own unit (the "desk"), because the office for which it was
+// meant cannot receive it. The unit's officers then record that office's answer on its behalf. The unit is the assignee
+// in the given draft entry. The why parameter says why the office cannot be asked directly.
 func (d *env) giveToDesk(req *journal.ChildRequest, entry *journal.Entry, why journal.DeskReason) {
 	req.AtDesk = why
 	req.District = d.c.District
 	req.InOtherDistrict = false
 	req.Unit = entry.Assignee.Unit
-	req.Askers = nil // those who asked may record the answer, because it is the office's and not their own
+	req.Askers = nil // those who asked may record the answer, because they only report what the office said
 
 	// Any officer of the unit may record the answer. For a confidential case, exclude the officers who cannot read the
 	// case, so that the request does not disclose it.
@@ -154,7 +155,8 @@ func (d *env) giveToDesk(req *journal.ChildRequest, entry *journal.Entry, why jo
 		if d.view.HasRole(officer, req.Unit, entry.Assignee.Role) {
 			isReader = isReader || d.readsOnArrival(officer, entry.Assignee)
 		} else if !d.c.Started() {
-			// Before the opening, isOpenTo is true of everybody, so count only the officer who opens the case.
+			// This entry opens the case. Until then isOpenTo is true of everybody, so count only the opening officer as
+			// a reader.
 			isReader = officer == entry.Actor
 		}
 
@@ -164,12 +166,12 @@ func (d *env) giveToDesk(req *journal.ChildRequest, entry *journal.Entry, why jo
 	}
 }
 
-// askDeskInstead is called when another district has declined a request for an opinion. It adds a replacement request
-// to the draft entry. The replacement goes to this case's own unit, which then records the other office's answer.
+// askDeskInstead is called when this case has asked another district for its opinion, and that district has declined to
+// take the request. It adds a replacement request to the draft entry. The replacement goes to this case's own unit,
+// which then records the other office's answer.
 //
-// Nothing is added if the case no longer waits for the opinion. An opinion that an officer chose to ask for is not
-// replaced either, unless the office has an unresolved objection. Without a replacement, that objection could never be
-// withdrawn.
+// Nothing is added if the case no longer waits for the opinion. A request that an officer chose to make (IsAdvisory) is
+// replaced only if the office objected in an earlier answer, because it takes a new answer to resolve that objection.
 func (d *decider) askDeskInstead(entry *journal.Entry, declined *casefile.Child) error {
 	declared := declaration(d.m, declined)
 	isAwaited := !d.c.Ended() && d.c.Heeds(declined)
@@ -244,8 +246,8 @@ func textOfficeHasStep(office i18n.Text) i18n.Text {
 func (d *env) recordAnswer(entry *journal.Entry, request *casefile.Child, end *ChildEnd) {
 	entry.Child.IsSteps = true
 
-	// Copy nothing if a migration has removed the state, or if the request was abandoned or recalled. Do copy the
-	// answer to a request that was merely replaced, because it counts again if the case is rolled back.
+	// Copy nothing if a migration has removed the state, or if the request was abandoned or cancelled. If a newer
+	// request has merely replaced it, do copy the answer, which counts again if the case is rolled back.
 	state := d.m.State(request.State)
 	if state == nil || request.IsDropped || request.IsWithdrawn {
 		return

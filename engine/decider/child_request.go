@@ -120,7 +120,7 @@ func (d *env) askableRequest(name string) *procedure.Child {
 // explicitly. The command must not give a due date, because the procedure sets the time limit.
 func (d *decider) askDeclared(e *journal.Entry, name string) error {
 	declared := d.askableRequest(name)
-	if declared == nil { // another state declares the request, and it is not an opinion
+	if declared == nil { // only another state declares the request, and only opinions can be asked for from any state
 		return d.refuse(casefile.CodeNeeds, textAskedInOtherStep(name), casefile.RequestName)
 	}
 	if e.Request.Due != 0 {
@@ -164,15 +164,15 @@ func (d *decider) askForSteps(e *journal.Entry, declared *procedure.Child, choic
 	return nil
 }
 
-// askAdvice adds an advisory request to the draft entry. An advisory request asks for an opinion that the procedure
-// does not declare, from a unit that the officer chooses. draft.Request.Name gives that unit, as "unit" or
-// "district:unit".
+// askAdvice adds a request for advice to the draft entry. In such a request, an officer asks a unit of their own choice
+// for an opinion that the procedure does not declare. draft.Request.Name gives that unit, as "unit" or "district:unit".
+// The new request cancels any open request of the same name.
 func (d *decider) askAdvice(draft *journal.Entry) error {
 	district, unit, isUnit := d.adviserOf(draft.Request.Name)
 	switch {
 	case !isUnit:
 		return d.refuse(casefile.CodeNeeds, textNoSuchRequest(draft.Request.Name), casefile.RequestName)
-	case d.m.Confidential: // the request would disclose every document and value
+	case d.m.Confidential: // a request shows the other unit all of the case's documents and values
 		return d.refuse(casefile.CodeNotYours, textNoAdviceInConfidential)
 	case d.m.Advisory() == nil: // the case is itself a request from another case
 		return d.refuse(casefile.CodeNotYours, textNoAdviceInRequest)
@@ -239,11 +239,12 @@ func (d *decider) adviceDue(draft *journal.Entry) (time.Time, error) {
 	return d.laterDue(date, draft.At)
 }
 
-// inheritedObjection is called when an officer asks the given unit for advice. That unit may be the successor of a
-// dissolved unit whose objection is still unresolved. If so, inheritedObjection returns the name of the request in
-// which the objection was raised. Otherwise it returns "".
+// inheritedObjection is called when an officer asks the given unit for advice. An earlier request may have been
+// answered with an objection (a refusal to agree) by a unit that has since been dissolved. If that objection is
+// unresolved and the given unit is a successor, inheritedObjection returns the earlier request's name. Otherwise it
+// returns "".
 //
-// The successor must be asked under that same name, because only an agreement under that name resolves the objection.
+// The new request must reuse that name, because only an agreement under the same name resolves the objection.
 func (d *env) inheritedObjection(district, unit string) string {
 	if district != d.c.District {
 		return ""
@@ -454,8 +455,8 @@ func (d *env) requestObstacle(to *procedure.Machine) i18n.Text {
 // old declaration allowed.
 func takesAnswers(is, was *procedure.Child) bool {
 	isLost := func(answer string) bool { return !slices.Contains(is.Answers, answer) }
-	// Do not compare the procedure names of requests for steps. Those names come from a state, which the migration may
-	// rename.
+	// IsSteps means that the child does the work of one of the parent's states. Its procedure is named after that
+	// state, which the migration may rename, so do not compare the names.
 	isSameKind := is.IsSteps() == was.IsSteps() && (was.IsSteps() || is.Procedure == was.Procedure)
 	return isSameKind && !slices.ContainsFunc(was.Answers, isLost)
 }

@@ -75,13 +75,12 @@ func (d *decider) dueAfterPause(child *casefile.Child, pause calendar.Pause) (du
 	return d.counter().LimitDue(limit, child.RequestedAt, child.PausesWith(pause))
 }
 
-// isCrossed reports whether a parent case must disregard the timeout of a child case that asks another office for its
-// opinion. The parent sends the child a notice of every suspension, resumption and extension. A timeout that crossed
-// with such a notice is unfair to the office. The result is false if end is not a timeout.
+// isCrossed reports whether a child case timed out unfairly, so that its parent must disregard the timeout. It applies
+// only to a child that asks another office to agree or object, and is false if end is not a timeout.
 //
-// The result is true if the child timed out before it had received all the notices. It is also true if the parent has
-// been suspended at any time since the timeout. That test is needed because a child may have been reopened while the
-// parent believed it had ended, and so sent it no notice.
+// The parent notifies the child of each suspension, resumption and extension. A timeout is unfair if one of those
+// notices was still on its way, like letters crossing in the post. It is also unfair if the parent has been suspended
+// at any time since the timeout, because a reopened child may never have been sent a notice.
 func (d *env) isCrossed(child *casefile.Child, end *ChildEnd) bool {
 	if !end.IsSilent || !declaration(d.m, child).IsOpinion() {
 		return false

@@ -20,7 +20,8 @@ import (
 func requestOptions(
 	m *procedure.Machine, org *organisation.Timeline, c *casefile.Case, cmd *Command, now time.Time,
 ) (list []Option) {
-	if !c.Started() || c.Ended() || c.Suspended() { // the three commands need a case that is running; see checkActive
+	// requests can be sent, extended or recalled only while the case is running
+	if !c.Started() || c.Ended() || c.Suspended() {
 		return nil
 	}
 
@@ -78,14 +79,14 @@ func (d *env) askRequestForm(o *Option, refused error, now time.Time) error {
 // declaredChoices returns a form choice for each request to another office that the procedure declares and that an
 // officer can send now.
 //
-// Some requests ask the office to carry out steps of the procedure. Such a request is left out if it has nowhere to go.
-// It is also left out if the case is confidential, because it would disclose all the case's values and documents.
+// Some requests ask the office to perform steps of the procedure. Such a request is left out if it has no destination.
+// It is also left out if the case is confidential, because it would disclose all the case's values and documents. This
+// district's own officers must then perform the steps (onlyDeskCanAct).
 func (d *env) declaredChoices() (choices []Choice) {
 	for _, declared := range d.askableRequests() {
-		// hasDistrict means that the request has somewhere to go. Look up the units now, because the district may have
-		// changed them since the step began. If a field of the case names the district (IsAtField), use the district
-		// that the assignee records. A step for which no request can be sent is left to this district's officers
-		// (onlyDeskCanAct).
+		// hasDistrict means that the request has a destination. That is normally a unit with the required role. If a
+		// field of the case names the destination district instead (IsAtField), that district is recorded in
+		// Assignee.Office.
 		hasDistrict := len(d.unitsToAsk(declared)) > 0
 		if declared.IsAtField {
 			hasDistrict = d.c.Assignee.Office.District != ""

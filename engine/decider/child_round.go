@@ -38,12 +38,13 @@ import (
 // acted on its first answer and no head has rolled this case back.
 func (d *env) takesAnswerOf(ch *casefile.Child) bool { return d.c.Heeds(ch) && !ch.IsSetAside() }
 
-// reliesOn reports whether an automatic transition may depend on the answer of the child case ch. The transition leaves
-// state once all children have ended. If ch is reopened, a dependent transition must wait until a head has decided
-// whether to roll the case back.
+// reliesOn reports whether trans may depend on the answer of the child case ch. The transition is automatic, and leaves
+// state once all children have ended.
 //
-// The test is cautious. It returns false only if the state opens other children but not ch, and the transition has no
-// guard that could read the answer.
+// It is called when ch has been reopened after its parent acted on the answer. If the result is true, trans is held
+// back until the unit's head decides whether to return the parent to where it was when ch ended.
+//
+// To be safe, the result is false only if entering state starts other children but not ch, and trans has no guards.
 func reliesOn(state *procedure.State, trans *procedure.Transition, ch *casefile.Child) bool {
 	if len(state.Opens) == 0 || ch.IsOpenedBy(state) {
 		return true
@@ -145,8 +146,8 @@ func (d *env) pickUnitToAsk(ch *procedure.Child, choice unitChoice) (string, err
 		return "", withFieldError(refusal, casefile.UnitPrefix+ch.Name, casefile.Invalid)
 	}
 
-	// If the case returns to another office's steps, default to the unit that performed them before. An opinion has no
-	// such default.
+	// A request may ask another office to perform steps of the procedure. If it is sent again, default to the unit that
+	// was asked last time. Other requests have no default.
 	last := ""
 	if earlier := casefile.CurrentAmong(d.c.Children, ch.Name); earlier != nil && ch.IsSteps() {
 		last = strings.TrimPrefix(earlier.District+":"+earlier.Unit, d.c.District+":")

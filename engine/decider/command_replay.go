@@ -12,14 +12,14 @@ import (
 
 // CommandOf rebuilds the command that produced entry, so that an audit can decide the command again and compare the
 // outcome with entry. It returns nil for an entry that the engine writes without a command, such as a timer's expiry.
-// Expect and the text of personal values are not in the journal, and stay empty.
+// Command.Expect and the text of personal values are not in the journal, and stay empty.
 //
 // c is the case before entry. Before replaying the command, the caller must supply what the journal only refers to:
 //
 //   - For an opening, fill in c from entry.Opening.
 //   - For a migration, set Command.Migration.To to the version that entry.Migration names.
 //   - If entry.Correction names a version, set both fields of Command.Versions to that version.
-//   - For a ruling, set [RulingInput.Refusal].
+//   - For a unit head's ruling on a delay, set [RulingInput.Refusal].
 func CommandOf(m *procedure.Machine, c *casefile.Case, entry *journal.Entry) *Command {
 	if entry.IsFromParent() { // the parent has suspended, resumed or extended this case
 		return followCommand(entry)
@@ -63,13 +63,9 @@ func CommandOf(m *procedure.Machine, c *casefile.Case, entry *journal.Entry) *Co
 		}
 	}
 
-	// Any other entry with the engine as its actor needs no command: Decide writes it by itself, as when a timer
-	// expires.
-	//
-	// Decide also makes a transition by itself when a notice from the parent case triggers it, although the actor is
-	// then the parent. Two other kinds of entry have the parent as their actor and do need a command: a child's
-	// opening, and an entry with a command id. Package engine never writes the second kind, but Decide accepts such a
-	// command if the transition allows the parent as its actor.
+	// Decide writes the remaining entries of the engine by itself, so they need no command. The same goes for a
+	// transition that a notice from the parent case triggers. Such an entry has the parent as its actor and no command
+	// id. A child's opening may look the same, but does need a command.
 	followsNotice := entry.Actor == journal.Parent && entry.Kind != journal.Opened && entry.Command == ""
 	if entry.Actor == journal.Engine || followsNotice {
 		return nil

@@ -12,7 +12,7 @@ import (
 )
 
 // checkConfidential refuses the command if the case is confidential and the actor is an officer who has no access to
-// it.
+// it. The check is skipped for a form or preview that ignores who the actor is ([WaiveBy]).
 func (d *env) checkConfidential() error {
 	// Let through the command that gives an officer access (EventAdmit), because an auditor may send it without having
 	// access. authoriseAdmit checks the sender.

@@ -172,8 +172,8 @@ func (d *env) addReaders(e *journal.Entry, readers ...journal.Reader) {
 }
 
 // servesProcedure reports whether officers with the given role in the given unit take part in the case's procedure.
-// That is so if the procedure has that role and it is bound to the unit. A procedure's role of the form "rank@body"
-// also matches its rank alone.
+// That is so if the procedure has that role and the district has given it to the unit. A procedure may qualify a role
+// with a department, as in "head@finance", and the plain role "head" then matches too.
 func (d *env) servesProcedure(held, unit string) bool {
 	return slices.ContainsFunc(d.m.Roles, func(role procedure.Named) bool {
 		rank, _ := procedure.SplitRole(role.Name)

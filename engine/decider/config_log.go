@@ -203,9 +203,9 @@ func (d *decider) recomputeTimer(draft *journal.Entry, timer *sla.Timer) error {
 		return err
 	}
 
-	// An "until" limit ends on the date in a field, and recalculate has just read that field. But the field may hold a
-	// date that is not in effect: a correction does not postpone an expired limit, and a date set during a suspension
-	// waits for the resumption. A calendar change must not put such a date into effect.
+	// An "until" limit ends on the date in a field, and recalculate has just read that field. But in an expired or
+	// paused timer, the field may hold a newer date that is not in effect. So start from the recorded due date instead,
+	// and postpone it only if the office is now closed on that day.
 	if timer.Limit.Until != "" && (timer.Expired || timer.Paused()) {
 		dates.Due, err = d.passedDateDue(timer)
 		if err != nil {
@@ -222,12 +222,9 @@ func (d *decider) recomputeTimer(draft *journal.Entry, timer *sla.Timer) error {
 		Due:       dates.Due,
 		Target:    dates.Target,
 	}
-	// FirstDue is the original due date, and each start of a timer begins a new run. A case timer's FirstDue comes from
-	// its first run, so a later run leaves it alone.
-	//
-	// The step timer has a FirstDue in every run. Timer.Apply ignores the new date after run 1, which is harmless,
-	// because a step's lateness is not judged by FirstDue. The change must still carry the date, because an audit
-	// compares the entry's hash.
+	// FirstDue is the timer's original due date. A case timer keeps the one from its first start (run 1). For the step
+	// timer, record it in every run: Timer.Apply ignores it after run 1, but it is part of the entry's hash, which an
+	// audit must reproduce.
 	if timer.Run == 1 || timer.Name == sla.StepTimer {
 		change.FirstDue = dates.First
 	}
@@ -263,16 +260,16 @@ func (d *decider) retractCorrected() error {
 }
 
 // isRefuted reports whether a deadline that the journal records as missed must be retracted, now that a corrected
-// calendar or time of receipt has moved the due dates. For finished work, that is so if the work is no longer late. For
-// a running timer, it is enough that the deadline has moved later: if the new date has passed too, the timer expires
-// again.
+// calendar or time of receipt has moved the due dates.
+//
+// If the timer has stopped or its limit has been replaced, the deadline is retracted only if that happened by the
+// corrected due date. For a running timer, it is enough that the deadline has moved later: if the new date has passed
+// too, the timer expires again.
 func (d *decider) isRefuted(passed *casefile.PassedDeadline) (bool, error) {
 	timer := d.c.Timer(passed.Timer)
 
-	// For finished work, the due date has been recalculated already, so EndedLate gives the answer. The work is
-	// finished if its limit has been replaced (by a restart, an extension or a new date), or if the timer has stopped
-	// in the same run. The nil check is a safeguard: casefile.Apply accepts a deadline only for a timer that the case
-	// has.
+	// Each start of a timer begins a new run. If the missed limit has been replaced, or its run has stopped, its due
+	// date has been recalculated already, so EndedLate gives the answer. The nil check is only a safeguard.
 	if timer != nil && passed.IsOverdue() {
 		if past := timer.PastLimitOf(passed.Run, passed.Seq); past != nil {
 			return !past.EndedLate(), nil
@@ -299,8 +296,12 @@ func (d *decider) isRefuted(passed *casefile.PassedDeadline) (bool, error) {
 }
 
 // correctedDeadline recalculates a deadline of the running timer t that the journal records as passed. It is called
-// after the calendar or the time of receipt has been corrected. Only due dates and targets move; a warning keeps its
-// recorded time. The result is zero if the deadline no longer has a date, as when t was paused with time left.
+// after the calendar or the time of receipt has been corrected. The result is zero if the deadline no longer has a
+// date, as when t was paused with time left.
+//
+// A warning keeps its recorded time. A limit that ends on the date in a field (Until) takes t's due date, unless the
+// limit has been replaced. The isBeforeEdition6 test preserves the rules of releases before 0.6.0, for replaying their
+// entries.
 func (d *decider) correctedDeadline(passed *casefile.PassedDeadline, t *sla.Timer) (time.Time, error) {
 	switch {
 	case passed.Kind == journal.TargetMissed:

@@ -198,8 +198,9 @@ func (d *decider) takeCorrection(e *journal.Entry) error {
 		return ruleOf(e.Correction.Event).take(d, e)
 	}
 
-	// Record the district classes with which the correction was tried, so that a replay tries the same. The request
-	// itself does not change the case's classes.
+	// Classes are categories of a district, such as "remote", that can select time limits. Record those with which the
+	// correction was tried, so that an audit's replay uses the same ones. The request itself does not change the case's
+	// classes.
 	if e.Correction.Event == journal.EventCorrect {
 		d.recordClasses(e)
 	}
@@ -250,13 +251,13 @@ func (d *env) draftConfirmation(e *journal.Entry) error {
 	d.markUnchanged(e, pending.Unchanged)
 	e.Child.ID = pending.Child
 
-	// If Child is set, this is the engine's request to roll the case back, made because that child case was reopened.
-	// The request is recorded as a reopening, which checkAdmits would refuse in an open case. So leave the checks to
-	// confirmRollback.
+	// If Child is set, that child case was reopened, and the engine has asked to return this case to where it was when
+	// the child ended. The request is recorded as a reopening, but this case may still be open, so skip the usual
+	// check. confirmRollback makes its own.
 	if pending.Child != "" {
 		return nil
 	}
-	return d.checkAdmits(pending.Event) // the case may have changed since the request
+	return d.checkAdmits(pending.Event) // check again that the case allows the correction, because it may have changed
 }
 
 // checkOwnFields validates Command.Stated and Command.DuplicateOf, which only some kinds of correction take. It refuses
@@ -300,7 +301,8 @@ type Preview struct {
 	// reason is given, and every correction has a reason.
 	NumberTakenBy string
 	// Confirmers lists the officers who may confirm the correction; see [Confirmers]. It is empty if no confirmation is
-	// needed. It is also empty if the requester is a head with nobody above to confirm, and Alone is then true.
+	// needed, or if Alone is true. Alone means that the requester heads a unit and has no superior, and so confirms
+	// their own request.
 	Confirmers []string
 	Alone      bool
 	// After is the case as the correction would leave it.
@@ -396,8 +398,10 @@ func (d *env) tryCorrection(draft *journal.Entry, preview *Preview) error {
 }
 
 // fireTimersUnmoved fires the timers that are due after a correction, and returns a refusal if that triggers an
-// automatic transition. A correction only repairs the record, and must not move the case on. The new entries are not
-// removed after a refusal, so try the correction on a copy of the case first.
+// automatic transition. A correction only repairs the record, and must not move the case on. The engine may still
+// consult another office that the corrected values require, and move the case back to await its answer (FollowsFacts).
+//
+// The new entries are not removed after a refusal, so try the correction on a copy of the case first.
 func (d *decider) fireTimersUnmoved(now time.Time) error {
 	firstFired := len(d.out.Entries)
 	if err := d.fireTimers(now); err != nil {
@@ -465,7 +469,8 @@ func (d *env) canPreviewCorrection(option *Option) bool {
 	switch option.Event {
 	case journal.EventCorrect: // its fields are all optional, so wait until one is filled in
 		return hasInputBesidesReason(option.Fields)
-	// Declining a time of receipt may migrate the case. Declining anything else only drops the request.
+	// Declining usually just drops the request, so there is nothing to show. But the time of receipt selects the
+	// procedure version, so declining a correction of that time may change the case's version.
 	case journal.EventDecline:
 		return d.c.Pending != nil && d.c.Pending.Event == journal.EventReceivedEarlier
 	}

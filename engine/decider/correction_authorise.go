@@ -31,8 +31,9 @@ func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 	heads, isTop := d.confirmers(&pending.Correction, now)
 	declines := d.cmd.Event == journal.EventDecline
 
-	// If Child is set, the engine made the request, so there is no author who could withdraw it. Once it is too old to
-	// be carried out, it must not block other requests, so any officer who received or holds the case may decline it.
+	// If Child is set, the engine made the request because that child case was reopened, so no officer can withdraw it
+	// as its author. Once it has expired, any officer who received or holds the case may decline it, so that it does
+	// not block other corrections.
 	isExpired := pending.Child != "" && now.After(casefile.ReopenUntil(d.cal, pending.At))
 	mayAnswer := func(person string) bool {
 		if slices.Contains(heads, person) {
@@ -43,8 +44,7 @@ func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 
 	if pending.IsBy(d.cmd.Actor) {
 		// The requester may not decide as a head's substitute, because then no second person would see the correction.
-		// Officers who asked for an opinion may not act in the case that gives it (checkNotAsker), but the requester
-		// passed that check when making the request.
+		// There is no need for checkNotAsker here, because the requester passed it when making the request.
 		actsInOwnRight := d.cmd.For == "" && d.view.IsServing(d.cmd.Actor)
 		if actsInOwnRight && (isTop || declines) {
 			return "", nil
@@ -63,13 +63,14 @@ func (d *env) authoriseConfirmer(now time.Time) (string, error) {
 	return "", d.refuseWithNames(casefile.CodeNotYours, textNotConfirmer(heads))
 }
 
-// refuseWithoutConfirmer returns the refusal for a correction that needs a second person's approval when there is
-// nobody who could give it. The message says why there is nobody.
+// refuseWithoutConfirmer returns the refusal for a correction that needs a second person's approval when nobody can
+// give it. The approver is normally the head of the unit or, in a confidential case, another officer with access. The
+// message says which is missing.
 func (d *env) refuseWithoutConfirmer() error {
 	if d.m.Confidential {
 		return d.refuse(casefile.CodeNotYours, textNoSecondReader)
 	}
-	if len(d.c.Askers) > 0 { // there may be a head, who is disqualified for having asked for this opinion
+	if len(d.c.Askers) > 0 { // the case answers a request, and a head who made that request may not approve
 		return d.refuse(casefile.CodeNotYours, textNoOtherHead)
 	}
 	return d.refuse(casefile.CodeNotYours, textNoHead)
@@ -108,12 +109,10 @@ func (d *env) receivedOrHolds(officer string) bool {
 
 // confirmers returns the officers who may confirm the given correction, nearest first. That is normally just the head
 // of the unit that has the case, or had it last. If that head is on leave without a substitute, the next head up is
-// listed too, and so on.
+// listed too, and so on. A head's own request goes to the heads above, and isTop reports that there are none.
 //
-// A head's own request goes to the heads above. The isTop result reports that there are none.
-//
-// In a confidential case, the other officers with access confirm instead, because a head may have no access. If the
-// case is an opinion for another case, the officers who asked for the opinion are disqualified.
+// In a confidential case, the other officers with access confirm instead. If the case is a request for this office's
+// opinion, the officers who sent that request are left out.
 func (d *env) confirmers(asked *journal.Correction, now time.Time) (heads []string, isTop bool) {
 	// A head may have no access to a confidential case, so any other officer with access confirms.
 	if d.m.Confidential {
@@ -121,10 +120,9 @@ func (d *env) confirmers(asked *journal.Correction, now time.Time) (heads []stri
 	}
 
 	start := cmp.Or(d.c.Assignee.Unit, d.c.Fold.FinalUnit)
-	// The engine itself may request a rollback, and pending.Unit is then the unit that had the case at that time. Start
-	// there. Otherwise, if the case had since moved to the front desk, the desk's head would decide whether to undo a
-	// superior's signature. An officer's request has no Unit, and a new correction has no Request number yet, so both
-	// start from the case's own unit.
+	// When a child case is reopened, the engine itself may request a correction that undoes the parent's later steps.
+	// Such a request records in Unit the unit that had the case at the time. Start there, so that the decision stays
+	// with that unit's head even if the case has moved on.
 	if pending := d.c.Pending; pending != nil && pending.Request == asked.Request {
 		start = cmp.Or(pending.Unit, start)
 	}

@@ -19,9 +19,11 @@ import (
 // those that a parent or child case passes on, and those of an ended case, which may be reopened later. The wrong turn
 // then blocks the result instead.
 
-// checkNoNewWrongTurn refuses a correction of values if one of the case's past transitions would have gone another way
-// with the corrected values. The receiver holds the case before the correction, and the argument holds the corrected
-// case. A transition that was already wrong before this correction is ignored.
+// checkNoNewWrongTurn refuses a correction of values that contradicts the path that the case has taken. For example, a
+// guard sent the case to a short review because an area was small, and the correction makes the area large.
+// Contradictions that existed before this correction are ignored.
+//
+// The receiver holds the case before the correction, and the argument holds the corrected case.
 func (d *env) checkNoNewWrongTurn(after *env) error {
 	known := d.wrongTurns()
 	for _, turn := range after.wrongTurns() {
@@ -32,14 +34,14 @@ func (d *env) checkNoNewWrongTurn(after *env) error {
 	return nil
 }
 
-// checkMayGoOn stops a case that took a wrong branch from going further. A corrected value may show that an earlier
-// transition should have gone another way. If so, checkMayGoOn refuses the planned transition if it would make the
-// mistake harder to repair; see goesBeyondRemedy.
+// checkMayGoOn checks a planned transition against the case's corrected values. Those values may show that an earlier
+// transition chose the wrong branch of the procedure. The planned transition is then refused if it gives the applicant
+// the result, or passes on a case that could be sent back; see goesBeyondRemedy.
 //
-// For an officer's transition, the same rule already applies while the correction is awaiting approval.
+// An officer's transition is also checked against a correction that is still awaiting approval.
 func (d *env) checkMayGoOn(draft *journal.Entry, way route) error {
-	// Once the result or a file has been issued, the case can no longer be voided to repair the mistake, so let it go
-	// on.
+	// Once the office has issued the result or any other file, it is too late to cancel the case and start again, so
+	// let the case continue.
 	if !d.c.Started() || d.c.Fold.HasResult {
 		return nil
 	}
@@ -52,9 +54,11 @@ func (d *env) checkMayGoOn(draft *journal.Entry, way route) error {
 	return nil
 }
 
-// goesBeyondRemedy reports whether a planned transition would give up a chance to repair a case that took a wrong
-// branch earlier. That is so if the transition gives the applicant the result. It is also so if an officer passes the
-// case on, although the current step could send it back.
+// goesBeyondRemedy reports whether a planned transition gives up a chance to repair an earlier mistake. It is called
+// when a corrected value shows that the case was sent along the wrong path of its procedure.
+//
+// The chance is lost if the transition gives the applicant the result. It is also lost if the current step can send the
+// case back, but an officer passes the case on instead.
 func (d *env) goesBeyondRemedy(draft *journal.Entry, way route) bool {
 	canSendBack := slices.ContainsFunc(d.m.State(d.c.State).Transitions, func(trans *procedure.Transition) bool {
 		return slices.ContainsFunc(trans.Branches, func(b procedure.Branch) bool { return b.SendsBack })
@@ -85,12 +89,12 @@ func (d *env) refuseWrongTurn(turn casefile.PastTransition) error {
 		d.declaredTransition(turn).Title, d.m.State(turn.From).Title))
 }
 
-// wrongTurns returns the past transitions that went the wrong way because their guards read values that have since been
-// corrected. The earliest comes first. A transition is left out if the case must make the same choice again before it
-// reaches its result.
+// wrongTurns returns the past transitions that chose the wrong branch because their guards read values that have since
+// been corrected, earliest first. Each transition keeps the values that it read (Seen) and the corrected values
+// (Right). A transition is left out if the case must make the same choice again before it reaches its result.
 //
-// It returns nil once it is too late to change course: the case has ended, or the office's decision has been made (see
-// isDecided).
+// The result is nil once it is too late to change course: the case has ended, or the office has made its decision. It
+// is also nil when an audit replays an entry from release 0.4.0 (isEdition4).
 func (d *env) wrongTurns() []casefile.PastTransition {
 	isCorrected := func(transition casefile.PastTransition) bool { return transition.Seen != transition.Right }
 	if d.isEdition4() || !slices.ContainsFunc(d.c.Fold.Transitions, isCorrected) || d.c.Ended() || d.isDecided() {
@@ -200,12 +204,12 @@ func (d *env) beforeTransition(transition casefile.PastTransition, given *casefi
 	return then
 }
 
-// makesUpWait reports whether the engine can repair a wrong branch by itself, so that the correction that revealed the
-// mistake need not be refused. With the right values, the past transition would have led to another state, which is
-// given as the first argument.
+// makesUpWait reports whether the engine can still take the case to a state that it skipped by mistake. A corrected
+// value has shown that a past transition should have led to that state. If the result is true, the skipped state is no
+// reason to refuse the correction.
 //
-// A repair is possible if that state only waits for other offices' opinions, and an opinion has been requested or has
-// become required since the transition. The case is then taken to that state by followFacts.
+// The state must do nothing but wait for other offices to agree or object. In addition, the engine must have sent such
+// a request since the transition, or still have one to send. followFacts then moves the case to the waiting state.
 func (d *env) makesUpWait(bypassed *procedure.State, transition casefile.PastTransition) bool {
 	if bypassed == nil || !awaitsRequests(bypassed) || len(bypassed.Opens) > 0 {
 		return false

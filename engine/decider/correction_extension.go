@@ -253,9 +253,9 @@ func (d *decider) gainOfStep(
 		amount.N = max(amount.N, 1) // "same day" may have an N of 0
 		return amount, nil
 	}
-	// The amount and the step's limit have different kinds of unit, such as calendar days and working days. If the step
-	// had gained time from this case timer, stepAfter would have converted its limit to working minutes. A limit in any
-	// other unit shows that the step gained its time from a different timer.
+	// The amount and the step's limit have different kinds of unit, such as calendar days and working days. A step that
+	// gains time in another kind of unit is always converted to working minutes; see stepAfter. So a step with any
+	// other unit gained nothing from this timer.
 	if step.Limit.Unit != calendar.WorkingMinute {
 		return calendar.Limit{}, nil
 	}

@@ -49,8 +49,9 @@ func checkReceiveEarlier(c *casefile.Case) i18n.Text {
 }
 
 // mayCorrectReceipt reports whether officer may ask to correct a time of receipt. Officers of the desk that received
-// the application always may. If the applicant has since brought requested documents, the assignee may have received
-// those, so the assignee and the unit's head may ask too; see receivedOrHolds.
+// the application always may. If the applicant has since brought requested documents (Supplies), the assignee may have
+// received those, so the assignee and the unit's head may ask too. That second rule does not apply when an audit
+// replays an entry from release 0.4.0 (isEdition4).
 func (d *env) mayCorrectReceipt(officer string) bool {
 	if len(d.c.Fold.Supplies) == 0 || d.isEdition4() {
 		return d.received(officer)
@@ -98,14 +99,15 @@ func (d *env) statedField(title i18n.Text, from, until time.Time) Field {
 	}
 }
 
-// receiveEarlier corrects the application's time of receipt, for example because it arrived on paper some days before
-// it was entered. The new time is e.Correction.Stated. The function recalculates the timers that count from the
-// receipt, emits the draft entry e, and migrates the case if another procedure version was then in force.
+// receiveEarlier corrects the application's time of receipt to e.Correction.Stated, for example because it arrived on
+// paper some days before it was entered. It recalculates the timers that count from the receipt, emits the draft entry
+// e, and migrates the case if another procedure version was in force at the new time.
 //
-// The delay between receipt and opening is charged to the officer who opened the case; see receiver. Nobody is charged
-// for backlog, which arrived before the district adopted the procedure; see isBacklog.
+// The delay between receipt and opening is charged to the officer who opened the case. Nobody is charged if the
+// application arrived before the district adopted the procedure; see isBacklog.
 //
-// A stated time after the opening refers to documents that the applicant brought later, and is handled by
+// Despite the function's name, the new time may be later than the recorded one, except in the replay of an entry from
+// release 0.4.0 (isEdition4). A time after the opening refers to documents that the applicant brought later; see
 // correctSupply.
 func (d *decider) receiveEarlier(e *journal.Entry) error {
 	asked := e.Correction
@@ -197,12 +199,12 @@ func (d *env) keptStart(e *journal.Entry, timer string, run int) time.Time {
 var backlogWithin = calendar.Limit{N: 10, Unit: calendar.WorkingDay}
 
 // isBacklog reports whether the case counts as backlog once the draft entry e has corrected its time of receipt. A
-// backlog case was received before the district first adopted the procedure, and opened within backlogWithin of that
-// adoption. It could not have been entered sooner, so nobody is charged with the delay.
+// backlog case was received before the district first adopted the procedure, and opened soon after the adoption
+// (backlogWithin). It could not have been entered sooner, so nobody is charged with the delay.
 //
-// A case becomes backlog only if its recorded time of receipt is still that of its opening, and e moves that time
-// earlier. It then stays backlog after later corrections. The replay of an entry from before release 0.6.0 follows
-// slightly different rules.
+// A backlog case stays backlog. Any other case becomes backlog only if e moves its time of receipt (Arrived) earlier,
+// and that time is not already before the opening. When an audit replays an entry from before release 0.6.0, the answer
+// is worked out afresh even for a backlog case.
 func (d *env) isBacklog(e *journal.Entry) bool {
 	stated := e.Correction.Stated
 	keepsItsKind := d.c.Fold.IsBacklog || stated.After(d.c.Arrived)
@@ -257,12 +259,12 @@ func (d *env) isBacklogOpen(receipt, at time.Time) bool {
 
 // declineReceipt emits the draft entry e, which declines a requested correction of the time of receipt.
 //
-// An officer who states an earlier receipt while opening a case gives the case the procedure version of that time,
-// before any head has confirmed it. Declining the time therefore migrates the case to d.cmd.Versions.IfDeclined, if
-// possible.
+// An officer may state an earlier receipt while opening a case. The case then gets the procedure version of that
+// earlier time at once, before the unit's head has confirmed it. Declining therefore migrates the case to
+// d.cmd.Versions.IfDeclined. If the migration is refused, the case keeps its version.
 //
-// If the case would keep the earlier version, the requester may not decline their own request, unless there is no head
-// above them. Otherwise an officer could choose a case's version without a head seeing it.
+// Officers may not decline their own request if that leaves the case on the earlier version, because they could then
+// choose a version without a head's approval. A head with no superior is exempt.
 func (d *decider) declineReceipt(e *journal.Entry) error {
 	// The migration may be refused after the draft is emitted, so try both on copies first.
 	draft := *e
@@ -270,7 +272,7 @@ func (d *decider) declineReceipt(e *journal.Entry) error {
 	trial := d.fork()
 	_, cannotMigrate := errors.AsType[*casefile.Refusal](trial.emitAndMigrate(&draft))
 
-	// A requester who is Alone has no head above them, and so counts as the head.
+	// Alone means that the requester is a head with no superior, and so needs nobody's approval.
 	keepsStatedVersion := cannotMigrate || trial.c.HasVersionOfStatedReceipt(d.org)
 	isWithoutHead := e.Correction.IsBy(e.Actor) && !e.Correction.Alone
 	if keepsStatedVersion && isWithoutHead {
@@ -396,11 +398,12 @@ func (d *decider) recalculateFirstDues(e *journal.Entry) error {
 }
 
 // recalculateFromReceipt recalculates the due dates of the named timer because the draft entry e corrects a time of
-// receipt, and appends the timer changes to e. If the timer counts the case's total time, the current step may be
-// adjusted too; see refitRest.
+// receipt, and appends the timer changes to e. A due date never moves in the opposite direction to the receipt
+// (DueByReceipt). Each start of a timer begins a new run, numbered from 1. The run parameter says which run started or
+// resumed at the time of receipt.
 //
-// Each start of a timer begins a new run, numbered from 1. The run parameter says which run started or resumed at the
-// time of receipt.
+// If the timer counts the case's total time, refitRest may adjust the current step too. That is skipped when an audit
+// replays an entry from release 0.4.0 (isEdition4).
 func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int) error {
 	timer := d.draftTimer(e, name)
 	change := sla.Change{
@@ -441,12 +444,13 @@ func (d *decider) recalculateFromReceipt(e *journal.Entry, name string, run int)
 	return d.refitRest(e, change.Due)
 }
 
-// refitRest keeps the current step in line with the case after a corrected time of receipt has moved the case's due
-// date to totalDue. Some steps have no time of their own, and get whatever is left of the case's total
-// ([sla.Limit.IsRest]). For such a step, refitRest adds a timer change to the draft entry e, so that the step is due at
-// totalDue too.
+// refitRest updates the current step after a corrected time of receipt has moved the case's due date to totalDue. It
+// applies only to a step whose limit is whatever time the case has left ([sla.Limit.IsRest]). It adds a timer change to
+// the draft entry e, so that the step is due at totalDue too. A later receipt also postpones the step's former due
+// dates; see refitPastRest.
 //
-// The step keeps its limit if it is paused, or if it would be left with no working time.
+// The step keeps its limit if it is paused, or if it would be left with no working time. The isBeforeEdition6 tests
+// preserve the rules of releases before 0.6.0, for replaying their entries.
 func (d *decider) refitRest(e *journal.Entry, totalDue time.Time) error {
 	totalPast := d.draftTimer(e, d.m.TotalName()).Past
 	step := d.draftTimer(e, sla.StepTimer)
@@ -483,8 +487,8 @@ func (d *decider) refitRest(e *journal.Entry, totalDue time.Time) error {
 		return nil
 	}
 
-	// An expired step runs again if its new due date is in the future. But if the journal records the expiry of the
-	// current limit itself (HasOwnExpiry), leave it to retractCorrected to undo that expiry.
+	// DueAhead makes an expired step run again if its new due date is in the future. It is not set if the journal has
+	// an expiry entry for the step's current limit (HasOwnExpiry), because retractCorrected undoes such an entry.
 	runsAgain := step.Expired && dates.Due.After(e.At) && !d.c.Fold.HasOwnExpiry(step)
 	e.TimerChanges = append(e.TimerChanges, sla.Change{
 		Timer:      sla.StepTimer,

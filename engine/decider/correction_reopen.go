@@ -100,7 +100,7 @@ func (d *env) mayReopen(officer string) bool {
 // reopen may return a refusal after it has emitted e. No entry is left behind, because previewCorrection first tries
 // the reopening on a copy of the case.
 func (d *decider) reopen(e *journal.Entry) error {
-	if e.Child.ID != "" { // the engine requested this rollback, because that child case was reopened
+	if e.Child.ID != "" { // that child case was reopened, so return this case to where it was when the child ended
 		return d.confirmRollback(e)
 	}
 	now := e.At
@@ -281,13 +281,13 @@ func (d *decider) endWaitAt(stated time.Time) error {
 	return d.endWait(d.draftAlarm(&alarm{at: stated}, journal.Supplied))
 }
 
-// fireTimersWithoutTransition fires the timers that are due in a case that has just been reopened. It refuses the
-// reopening if a time limit then moves the case on at once, for example by ending it again. The head has confirmed only
-// a return to the restored step.
+// fireTimersWithoutTransition fires the timers that are due in a case that has just been reopened. It returns a refusal
+// if a time limit at once causes a transition, for example one that ends the case again. Only the return to the
+// restored step has been approved.
 //
-// Transitions with other causes are allowed, such as the arrival of the applicant's documents or a notice from the
-// parent case. A transition that follows the end of a child case is allowed only if hasChildEnded is true. That flag
-// means that a child may have answered since the restored step.
+// Despite the name, transitions with other causes are allowed, such as the arrival of the applicant's documents. A
+// transition caused by the end of a child case is allowed only if hasChildEnded is true, meaning that a child may have
+// answered since the restored step.
 func (d *decider) fireTimersWithoutTransition(now time.Time, hasChildEnded bool) error {
 	entriesBefore := len(d.out.Entries)
 	wasWaiting := awaitsApplicant(d.m, d.c)
@@ -302,8 +302,8 @@ func (d *decider) fireTimersWithoutTransition(now time.Time, hasChildEnded bool)
 		if !fired.IsTransition() { // an expiry or a warning, for example, leaves the case in the restored step
 			continue
 		}
-		// Skip the entries of followFacts, which no time limit causes. They request the opinions that the restored
-		// values require, or move the case back to wait for them. To is empty unless the entry enters a state.
+		// Skip the entries in which the engine consults another office, or moves the case back to await the answer. No
+		// time limit causes them. To is empty unless the entry enters a state.
 		if fired.FollowsFacts() {
 			state = d.m.State(cmp.Or(fired.To, state.Name))
 			continue

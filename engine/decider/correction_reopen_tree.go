@@ -30,8 +30,10 @@ import (
 //     a date.
 
 // childReopened handles the engine's message that a child of this case has been reopened. It emits a ChildReopened
-// entry, after which the child counts as open again. If the case has changed state since the child ended, fireTimers
-// may then ask the unit's head whether to roll the case back. A repeated or outdated message is ignored.
+// entry, after which the child counts as open again. A repeated or outdated message is ignored.
+//
+// If the case has already acted on the child's answer, the entry says so. fireTimers then asks the unit's head whether
+// to roll the case back to where it was when the child ended.
 func (d *decider) childReopened(now time.Time) error {
 	sender := d.cmd.Sender
 	child := d.c.Child(sender.Case)
@@ -42,9 +44,9 @@ func (d *decider) childReopened(now time.Time) error {
 		return nil
 	}
 
-	// WasActedOn makes the engine ask the head for a rollback, so set it only if a rollback could help. It cannot help
-	// if the case has not changed state since the child ended, or does not depend on the child's answer. Nor is the
-	// head asked again after declining, or once it is too late to reopen the case.
+	// WasActedOn triggers the question to the head. Set it only if the case has changed state since the child ended,
+	// and depends on the child's answer. Do not ask again after the head has declined, or once it is too late to reopen
+	// the case.
 	isCurrent := d.c.IsCurrent(child)
 	hasMovedOn := child.EndedSeq < d.c.Fold.VisitSeq
 	isTooLate := d.c.Ended() && now.After(d.lastTimeToReopen(now))
@@ -54,9 +56,8 @@ func (d *decider) childReopened(now time.Time) error {
 	e.Child = journal.RelativeEvent{ID: child.ID, Seq: sender.Seq}
 	e.Child.WasActedOn = hasMovedOn && d.c.Heeds(child) && !child.IsReturnDeclined && !isTooLate
 
-	// Replied means that this case once told the child that it was no longer needed. The child may have missed the
-	// withdrawal of that notice because it had ended by itself, so tell it now that it is needed again. This is
-	// unnecessary if this case has ended, or has replaced or recalled the request.
+	// Replied means that the child once acknowledged a notice that it was no longer needed. If this case still needs
+	// the child, cancel that notice now; the child may have missed an earlier cancellation while it was ended.
 	if child.Replied && !d.c.Ended() && isCurrent {
 		e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 	}
@@ -81,9 +82,11 @@ func (d *decider) requestRollback(ch *casefile.Child) error {
 	return d.emit(e)
 }
 
-// confirmRollback rolls the case back to where it was when the child case e.Child.ID ended. It is called when a head
-// confirms the rollback that requestRollback requested. It completes and emits the entry e, or refuses if the rollback
-// is no longer possible.
+// confirmRollback rolls the case back to where it was when its child case e.Child.ID ended. The engine proposes this if
+// the case has acted on the child's answer and the child is then reopened. confirmRollback is called when the unit's
+// head agrees. It completes and emits the entry e, or refuses if the rollback is no longer possible.
+//
+// The child's Wait field holds the snapshot of the case that is restored.
 func (d *decider) confirmRollback(e *journal.Entry) error {
 	now := e.At
 	wait := d.c.Child(e.Child.ID).Wait
@@ -119,9 +122,9 @@ func (d *decider) confirmRollback(e *journal.Entry) error {
 	return d.fireTimersWithoutTransition(now, true)
 }
 
-// notifyOfReopening adds notices for the case's children to e, an entry that restores the case to an earlier snapshot.
-// Open children that were requested after the snapshot are recalled. Children that were told to stop, but that the
-// restored case needs again, are told to reopen or carry on.
+// notifyOfReopening adds notices for the case's children to e, an entry that restores the case to the earlier snapshot
+// before. An open child that was requested after the snapshot is told that it is no longer needed. A child that had
+// already received such a notice is told to reopen or carry on, if the restored case needs it.
 func (d *env) notifyOfReopening(e *journal.Entry, before *casefile.Case) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
@@ -136,8 +139,8 @@ func (d *env) notifyOfReopening(e *journal.Entry, before *casefile.Case) {
 		case !isRequestCancelled && d.isNeededAgain(child, before):
 			e.Notices = append(e.Notices, journal.ChildNotice{ID: child.ID, District: child.District, Reopens: true})
 
-			// The parent is restored to a time when it was suspended, but the child had to resume before it could end.
-			// Suspend the child again, or its time would run out during the parent's suspension.
+			// The restored case is suspended, so suspend the child too. Otherwise the child's time would run during the
+			// suspension. Release 0.4.0 (edition 4) did not do this.
 			if before.Suspended() && before.WantsAnswer(&before.Children[i]) && !d.isEdition4() {
 				e.Notices = append(e.Notices, journal.ChildNotice{
 					ID: child.ID, District: child.District, Change: journal.NoticeSuspends,

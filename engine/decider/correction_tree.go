@@ -96,8 +96,7 @@ func (d *decider) applyPassedCorrection(now time.Time) error {
 	)
 	switch {
 	case child != nil:
-		// Ignore a child that was cancelled or replaced. Also ignore a child that was reopened after the case had acted
-		// on its answer, unless a head has confirmed the rollback.
+		// Ignore a child whose answer no longer counts, for example because a newer request has replaced it.
 		if !d.takesAnswerOf(child) {
 			return nil
 		}
@@ -114,15 +113,14 @@ func (d *decider) applyPassedCorrection(now time.Time) error {
 	}
 
 	isRepeated := passed.Seq <= lastArrived
-	// If this case has ended, it is not updated, because correcting what it issued needs the approval of its own unit's
-	// head.
+	// An ended case is not updated, because correcting the documents that it issued needs the approval of its own
+	// unit's head.
 	if d.c.Ended() || isRepeated {
 		return nil
 	}
 
-	// Keep the values and documents that replace existing ones. The sender may also add what it had omitted, if this
-	// procedure declares it. A child may add values only after it has ended, because its values first arrive with its
-	// answer.
+	// Keep the values and documents that replace existing ones. Keep new ones too, if this procedure declares them. A
+	// child may add new values only after it has ended, because until then it has returned none.
 	mayAdd := child == nil || child.EndState != ""
 	data = slices.DeleteFunc(data, func(fieldValue journal.FieldValue) bool {
 		adds := mayAdd && d.m.Field(fieldValue.Name) != nil

@@ -123,15 +123,15 @@ func (d *env) isSubjectOfAnswer(doc journal.Document) bool {
 	})
 }
 
-// isProtected reports whether correcting the named document needs a head's confirmation. The last argument is the
-// correction, which identifies the requester.
+// isProtected reports whether correcting the named document needs confirmation by a unit's head. The last argument is
+// the correction, which identifies the requester.
 //
-// The office's own documents are protected: those that a transition can issue, and those that only the office files,
-// such as a draft decision.
+// The office's own documents are protected: those that only the office files, such as a draft decision, and those that
+// a transition can issue, even optionally (written "name?").
 //
-// An officer may still correct such a document without a head if they filed it themselves, unless it may have been sent
-// out with a refusal. The case does not record who filed a document, so the officer must be the only person who has
-// made a transition that accepts it.
+// Officers may still correct such a document alone if they filed it themselves, unless it may have been sent to the
+// applicant with a refusal. An officer counts as the filer if they, and nobody else, made a transition that accepts the
+// document.
 func (d *env) isProtected(name string, asked *journal.Correction) bool {
 	transitions := []*procedure.Transition{d.m.Open}
 	for _, state := range d.m.States {
@@ -164,8 +164,11 @@ func (d *env) isProtected(name string, asked *journal.Correction) bool {
 }
 
 // correct carries out a correction that replaces or adds values and documents, or changes a deadline extension. The
-// draft parameter is the Corrected entry, with the new input already filled in. The function adds the resulting timer
-// changes to that entry and emits it, or returns a refusal.
+// draft parameter is the Corrected entry, with the new input already filled in. The function completes and emits that
+// entry, or returns a refusal.
+//
+// Corrected values can change the case's time limits, the date promised to the applicant after a delay, and the
+// district categories (classes) that help to select those limits.
 func (d *decider) correct(draft *journal.Entry) error {
 	if len(draft.Data)+len(draft.Documents)+len(draft.Correction.Extensions) == 0 {
 		return withProblem(d.refuse(casefile.CodeNeeds, textNameWhat), casefile.Missing)
@@ -200,8 +203,8 @@ func (d *decider) correct(draft *journal.Entry) error {
 	if err := d.checkWaitStays(draft); err != nil {
 		return err
 	}
-	// The corrected values may select different time limits. The step's limit may be a share of the case's total time
-	// limit.
+	// The corrected values may select different time limits, so update each active timer. The current step's limit may
+	// be a share of the case's total time, such as one third.
 	hasShare := slices.ContainsFunc(d.budget(sla.StepTimer).Limits, isShare)
 	for _, name := range d.activeTimers() {
 		if hasShare && name == sla.StepTimer { // a share depends on the total, so update it last
@@ -255,7 +258,8 @@ func (d *env) mayBringDateForward(date *journal.FieldValue) bool {
 // if one is needed. For example, if a procedure allows 10 days for a house and 20 for a factory, correcting the kind of
 // building selects the other limit. A correction can also change the date field on which a timer is due.
 //
-// The timer keeps its start and its pauses. See addCorrectedLimit for the changes that are not applied.
+// The timer keeps its start, pauses and extensions. Time used in earlier visits to the same step (Balance) is deducted
+// from the new limit. addCorrectedLimit drops a change that would hide lateness or shorten an applicant's time.
 func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 	budget := d.budget(name)
 	timer := d.draftTimer(entry, name)
@@ -301,14 +305,17 @@ func (d *decider) chooseLimitAgain(entry *journal.Entry, name string) error {
 
 func isShare(l procedure.GuardedLimit) bool { return l.Limit.IsShare() }
 
-// chooseShareAgain updates the step timer after a correction of values. It is for a step whose time limit can be a
-// share of the case's total time, such as one third. It adds a timer change to the draft entry if the corrected values
+// chooseShareAgain updates the current step's timer after values have been corrected. It is for a step whose time limit
+// can be a share of the case's total time, such as one third. It adds a timer change to entry if the corrected values
 // select a different limit, or if the total has changed. Call it after chooseLimitAgain has updated the other timers.
+//
+// The new limit keeps the step's extensions, and excludes the time used in earlier visits to the step (Balance).
 func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 	budget := d.budget(sla.StepTimer)
 
-	// Keep the step's current limit unless the old and the corrected values select different limits. Ignore the first
-	// error, because a guard that fails on a wrong value must not prevent its correction.
+	// A step can declare several limits, each with a guard. Switch only if the old and the corrected values select
+	// different ones. Ignore the first error, because a guard that fails on a wrong value must not prevent its
+	// correction.
 	d.setFacts(nil, "", entry.At)
 	oldIndex, _, _ := d.chooseLimit(budget)
 	d.setFacts(entry, "", entry.At)
@@ -321,7 +328,7 @@ func (d *decider) chooseShareAgain(entry *journal.Entry) error {
 	}
 
 	share := budget.Limits[index].Limit
-	if !share.IsShare() { // the selected limit is an ordinary one
+	if !share.IsShare() { // a fixed limit does not depend on the total
 		return d.chooseLimitAgain(entry, sla.StepTimer)
 	}
 	total := d.m.TotalName()

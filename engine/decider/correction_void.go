@@ -36,19 +36,20 @@ func (d *env) voidFields(time.Time) []Field {
 	}}
 }
 
-// void cancels a case that was entered by mistake, by completing and emitting the Voided entry e. The case ends in its
-// current state with the outcome Cancelled.
+// void cancels a case that was entered by mistake, for example as a duplicate of another case (the original). It
+// completes and emits the Voided entry e, or returns a refusal. The case ends in its current state with the outcome
+// Cancelled.
 func (d *decider) void(e *journal.Entry) error {
-	if d.cmd.IsOriginalVoided { // voiding the duplicate too would leave the applicant without a case
+	if d.cmd.IsOriginalVoided { // voiding both cases would leave the applicant with none
 		return d.refuse(casefile.CodeFinal, textOriginalVoided)
 	}
-	// Duplicates are left out of all statistics, so without this check an office could remove any late case from its
-	// on-time rate.
+	// Duplicates are left out of all statistics. To stop an office from hiding a late case that way, the original must
+	// have the same applicant.
 	if d.cmd.HasOtherApplicant && d.c.HasMissedLimit() {
 		reason := i18n.T("a case that has missed a due date can be voided as a duplicate only if the other case has the same applicant; finish the case, or void it without marking it as a duplicate")
 		return d.refuse(casefile.CodeFinal, reason)
 	}
-	if d.c.Objection("") != nil { // a new case would not inherit another office's objection
+	if d.c.Objection("") != nil { // voiding and refiling must not get rid of another office's objection
 		return d.refuse(casefile.CodeFinal, textVoidObjection)
 	}
 

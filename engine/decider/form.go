@@ -238,8 +238,8 @@ func (f *formBuilder) deciderFor(o *Option, cmd *Command) (*decider, error) {
 }
 
 // buildForm adds to option.Fields the inputs that the action asks for. It returns any refusal that it can find without
-// running the command, such as an unauthorised actor or an invalid value. A transition's own fields are added even
-// after a refusal, but fields that depend on the branch taken may then be missing.
+// running the command, such as an unauthorised actor or an invalid value. After a refusal, the form may lack the fields
+// that depend on which branch the transition takes.
 func (d *decider) buildForm(option *Option, now time.Time) error {
 	trans := option.Transition
 	if trans == nil {
@@ -259,8 +259,9 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 		option.Fields = append(option.Fields, d.needField(trans, need, now))
 	}
 	for _, name := range d.c.Lacks {
-		// Lacks names the documents that are awaited from the applicant. An "extra" document among them was requested
-		// in free text, so no transition declares it. Offer it as optional, unless needsOfForm has already required it.
+		// Lacks names the documents that are awaited from the applicant. Some may have been requested in free text
+		// ("extra" documents), so no transition declares them. Offer those as optional, unless the form already has
+		// them.
 		if d.c.HasExtraDocument(name) && takesExtraDocuments(d.m, d.c, trans) &&
 			!procedure.HasNeed(option.Needs, name) {
 			option.Fields = append(option.Fields, d.needField(trans, procedure.Need{Name: name, Optional: true}, now))
@@ -270,8 +271,8 @@ func (d *decider) buildForm(option *Option, now time.Time) error {
 	tooEarly := d.checkWaitBeforeInput(trans, now)
 	badInput := d.addTransitionFields(option, d.draft(now, journal.Moved))
 	d.addReasonForNumber(option, now)
-	// If the transition can end a wait for the applicant, let an officer state when the applicant came. The office's
-	// time then counts from that moment, not from when the transition is entered.
+	// If the transition can end a wait for the applicant, let an officer state when the applicant responded. The
+	// office's time then counts from that moment, even if the officer records it later.
 	if d.takesStatedSupply(trans) {
 		option.Fields = append(option.Fields, d.supplyField(now))
 	}
@@ -387,9 +388,9 @@ func (d *env) addBranchFields(option *Option, now time.Time, way route) {
 		}
 	}
 
-	// A document that the transition issues needs a file, and cannot be received on paper. A transition can also issue
-	// built-in papers, such as "receipt". IsAttachment is false for those, so that a declared document of the same name
-	// is not mistaken for one.
+	// A document must be a file, not paper, if the transition issues it to the applicant. IsAttachment excludes
+	// standard documents, such as "receipt", which could share a name with a declared one. An applicant who chose
+	// online delivery also needs a file of the office's decision; onlineDocument names that document.
 	for i := range option.Fields {
 		field := &option.Fields[i]
 		document := procedure.IssuedDocument(field.Name)
@@ -405,7 +406,7 @@ func (d *env) addBranchFields(option *Option, now time.Time, way route) {
 // that the procedure declares in extension.
 func (d *env) amountField(extension *procedure.Extension) Field {
 	most := extension.Limit
-	most.CutOff = 0 // checkAmount refuses an amount with a cut-off time
+	most.CutOff = 0 // the user gives only a length of time; see checkAmount
 
 	title := d.timerTitle(extension.Timer)
 	field := Field{Name: extension.Timer, Title: title, kind: amountField, Need: Optional, Max: LimitText(most)}
@@ -474,19 +475,19 @@ func (d *decider) addUnitFields(option *Option, now time.Time, way route) (err e
 	return d.checkLoopPolicy(next)
 }
 
-// addChildUnitFields adds to option a form field for each child case that the next state requests, if the child could
-// go to several units. It returns the units that the command has chosen for the children, or the zero unitChoice if it
-// added no field.
+// addChildUnitFields adds to option a form field for each child case that the next state requests, if several units
+// could handle that child. It returns the units that the command has chosen for the children, or the zero unitChoice if
+// it added no field.
 //
-// A confidential case sends no request for another office to perform its steps (staysAtDesk), so such a child gets no
-// field.
+// Some children hand the state's own work to another office (IsSteps). A confidential case keeps that work instead, so
+// such a child gets no field.
 func (d *decider) addChildUnitFields(option *Option, to *procedure.State) (choice unitChoice) {
 	for i := range to.Opens {
 		child := &to.Opens[i]
 		units := d.unitsToAsk(child)
 		isRequested, err := d.asks(child, choice)
 		if err != nil {
-			continue // the trial of the completed form reports the guard's error
+			continue // Forms reports this error later, when it tries the completed form
 		}
 		staysAtDesk := child.IsSteps() && d.m.Confidential
 		if !isRequested || staysAtDesk || child.At == "" || len(units) <= 1 {
@@ -526,6 +527,9 @@ func (d *env) unitField(name string, title i18n.Text, kind fieldKind, bound []st
 
 // needField returns the form field for need, one input of the transition trans. The input may be a data value, a
 // document, the reason, or the list of documents to request from the applicant. trans is nil for a built-in command.
+//
+// Once a transition has requested documents as often as the procedure allows, that list offers only those that the
+// applicant has just uploaded, in case a file is unreadable.
 func (d *env) needField(trans *procedure.Transition, need procedure.Need, now time.Time) Field {
 	field := Field{Name: need.Name, Need: Required, Filled: d.hasInput(need.Name)}
 	// An officer may have requested further documents in free text. The applicant then need not bring again a document
@@ -557,8 +561,8 @@ func (d *env) needField(trans *procedure.Transition, need procedure.Need, now ti
 		// The declared file types and size apply only to applicants. An officer may enter any file.
 		field.HasFileLimits = d.cmd.Actor == journal.Applicant
 	default:
-		// checkInput refuses past dates in a transition that suspends the case or apologises for a delay, so show that
-		// bound. It does not check personal values, because an audit must repeat the decision without them.
+		// Some transitions refuse past dates, so show that bound; checkInput exempts personal values. An apology for a
+		// delay promises the applicant a new date, which boundPromise also keeps after the current due date.
 		onlyFuture := trans != nil && needsFutureDates(trans) && !declared.Personal
 		d.describeValue(&field, declared, onlyFuture, now)
 		if onlyFuture && isOnlyForApology(trans, need.Name) {

@@ -34,13 +34,13 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 		if f.m.Document(doc.Name) != nil && !trans.AcceptsInput(doc.Name) {
 			return true
 		}
-		// A built-in command keeps the extra documents (those requested in free text), because reopening a case accepts
-		// the ones that the case was waiting for.
+		// An "extra" document is one that an officer requested in free text. A built-in command keeps these, because
+		// reopening a case accepts the ones that the case was waiting for.
 		if option.Transition == nil || !f.c.HasExtraDocument(doc.Name) {
 			return false
 		}
-		// An extra document belongs to another option unless this transition takes such documents, or needsOfCommand
-		// has required it above, as when an applicant supplies missing documents.
+		// A transition keeps an extra document only if it accepts extra documents in general, or this one is among its
+		// needs.
 		return !takesExtraDocuments(f.m, f.c, option.Transition) && !trans.AcceptsInput(doc.Name)
 	}
 
@@ -50,8 +50,8 @@ func (f *formBuilder) commandFor(option *Option, cmd *Command) *Command {
 	}
 
 	// FieldErrors lists the inputs that the caller has already rejected. Keep such an error for the options that accept
-	// its key. If there is only one option, also keep an error about anything but a declared document, such as an
-	// amount. Drop every error that is marked NotAccepted; such input is simply ignored.
+	// the input. If there is only one option, also keep errors about anything but a declared document. An input that
+	// was rejected merely as unwanted (NotAccepted) is ignored.
 	isOnlyOption := cmd.Event != "" || !f.c.Started()
 	isOtherFieldError := func(fieldErr casefile.FieldError) bool {
 		isDocument := f.m.Document(fieldErr.Key) != nil
@@ -109,8 +109,9 @@ func trimToForm(option *Option, cmd *Command) *Command {
 	if !isFilled(casefile.RequestDue, valueField) { // a date is refused if the procedure sets the request's time limit
 		out.Request.Due = 0
 	}
-	// A transition refuses a Stated time that it does not accept, so remove it. A built-in command keeps the time, as
-	// in the preview of a correction: checkOwnFields checks it for a correction, and the other commands ignore it.
+	// Stated is a past time that the actor attests, such as when the applicant brought documents. A transition refuses
+	// it if the form has no such field. A built-in command keeps it: a correction validates it, and the others ignore
+	// it.
 	if option.Transition != nil && !isFilled(casefile.StatedName, valueField) {
 		out.Stated = time.Time{}
 	}

@@ -373,8 +373,8 @@ func (d *env) checkFutureDates(e *journal.Entry, trans *procedure.Transition) (r
 // procedure declares in extension. For example, if the procedure allows 5 working days, then 3 working days is
 // accepted, but 6 working days and 3 calendar days are refused.
 func (d *env) checkAmount(amount calendar.Limit, extension *procedure.Extension) error {
-	// The amounts are compared by N, so they must have the same kind of unit. The amount may not have a cut-off time,
-	// because the extended limit keeps its own.
+	// The amounts are compared by their number of units (N), so the units must be of the same kind. The amount must be
+	// a plain length of time: the timer's limit keeps its own cut-off time of day.
 	allowed := extension.Limit
 	isWellFormed := amount.Check() == nil && amount.CutOff == 0
 	if isWellFormed && amount.Unit.Kind() == allowed.Unit.Kind() && amount.N <= allowed.N {

@@ -51,8 +51,11 @@ type MigrationInput struct {
 	States journal.StateMap
 }
 
-// Target returns the procedure version that the case has after e, a Migrated entry that resulted from cmd. The version
-// comes from cmd.Migration or, if a corrected time of receipt caused the migration, from cmd.Versions.
+// Target returns the procedure version that the case has after e, a Migrated entry that resulted from cmd.
+//
+// If an administrator migrates the case, the version is in cmd.Migration. A case also follows the version that was in
+// force when it was received, so confirming or declining a correction of that time can migrate it. cmd.Versions holds
+// the version for each of those two outcomes.
 func (cmd *Command) Target(e *journal.Entry) *procedure.Machine {
 	if cmd.Migration != nil {
 		return cmd.Migration.To
@@ -401,10 +404,10 @@ func (d *env) keepTightenedLimit(migration *journal.Migration, t *sla.Timer, new
 	}
 }
 
-// checkNothingFollows tries e, an entry that migrates the case to a new procedure version, on a copy of the case. It
-// refuses the migration if any of these would happen at once: a due date or the district's earlier target passes, a
-// wait ends, or an automatic transition falls due. Otherwise an administrator could make an office late, or make a case
-// lapse, merely by migrating it to a version with a shorter limit.
+// checkNothingFollows refuses a migration to a new procedure version if it would have an immediate effect on the case:
+// a due date or the district's earlier target passes, a wait ends, or the case changes state. This stops an
+// administrator from making an office late, or making a case lapse, merely by migrating it. The check applies e, the
+// Migrated entry, to a copy of the case.
 func (d *env) checkNothingFollows(e *journal.Entry, to *procedure.Machine) error {
 	trial := d.fork()
 	trial.m = to
@@ -412,7 +415,8 @@ func (d *env) checkNothingFollows(e *journal.Entry, to *procedure.Machine) error
 		return err
 	}
 
-	// The new version may require another office's opinion, which would send the case back to wait for it.
+	// The new version may require consulting another office. followFacts then moves the case back to a state that waits
+	// for the answer, which increases Visits, the number of states entered.
 	if err := trial.followFacts(); err != nil {
 		return err
 	}
@@ -421,7 +425,7 @@ func (d *env) checkNothingFollows(e *journal.Entry, to *procedure.Machine) error
 	}
 
 	trial.setFacts(nil, "", e.At)
-	next, err := trial.nextAlarm(false) // ignore warnings, which do no harm
+	next, err := trial.nextAlarm(false) // the next timed event, ignoring warnings
 	if err != nil {
 		return err
 	}
@@ -434,7 +438,7 @@ func (d *env) checkNothingFollows(e *journal.Entry, to *procedure.Machine) error
 		return d.refuseMigration("due_passed", textNewDuePassed(trial.timerTitle(next.name)))
 	case next.transition != nil:
 		return d.refuseMigration("moves_at_once", textMovesAtOnce(next.transition.Title))
-	default: // the alarm that ends a wait once the last requested document has arrived
+	default: // a wait would end, because all requested documents have arrived
 		return d.refuseMigration("moves_at_once", textWaitIsOver)
 	}
 }

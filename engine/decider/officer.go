@@ -235,7 +235,7 @@ func (d *decider) candidatesFor(next transitionPlan) []string {
 		return nil
 	}
 
-	// An officer who asked for an opinion may not be the one who gives it.
+	// If this case asks an office for its opinion on another case, the officers who asked may not answer it themselves.
 	cannotTake := func(officer string) bool { return !d.canTake(officer, next) || d.c.IsAsker(officer) }
 	candidates := slices.DeleteFunc(unit.OfficersInRole(next.assignee.Role), cannotTake)
 	slices.Sort(candidates)

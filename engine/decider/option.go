@@ -175,10 +175,9 @@ func hasReachedAtMost(c *casefile.Case, trans *procedure.Transition) bool {
 		return false
 	}
 
-	// If c replaces a voided (cancelled) case, also count the transitions that gave the voided case more time. Those
-	// are its requests for documents and its suspensions (Predecessor.Stops), and its extensions. Do not count an
-	// extension that came with a change of state, because c may have to make that transition again to reach the same
-	// step.
+	// If c replaces a voided (cancelled) case, voiding must not reset the count. So add that case's requests for
+	// documents and suspensions (Predecessor.Stops), and its extensions of time limits. Leave out an extension that
+	// also changes the state, because c may have to repeat it to reach the same step.
 	inherited := casefile.CountOf(c.Predecessor.Stops, trans.Event)
 	if staysInState(trans) {
 		inherited = max(inherited, c.InheritedExtensions(trans.Event))

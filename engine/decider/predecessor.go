@@ -96,8 +96,8 @@ func (d *decider) chooseInheritedLimit(draft *journal.Entry, declared *procedure
 	if err != nil {
 		return err
 	}
-	// Only an active first run needs a new limit. A run that has stopped was judged in the voided case, and a later run
-	// chose its own limit when it started.
+	// Change only a timer that is still active and has not been restarted (Run is 1). A stopped timer's result is
+	// settled, and a restarted timer chose its limit when it restarted.
 	isUnchanged := index == timer.LimitIndex && isSameLimit(limit, timer.BaseLimit)
 	if !timer.Active || timer.Run > 1 || isUnchanged {
 		return nil

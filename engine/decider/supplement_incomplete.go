@@ -235,11 +235,11 @@ func (d *env) completesOpening(trans *procedure.Transition) bool {
 		slices.Contains(d.c.Fold.Actions, casefile.Action{Event: journal.EventOpen, Person: d.cmd.Actor})
 }
 
-// authoriseTransition returns an error if the actor may not make trans. whom is the person on whose behalf the actor
-// acts, or "".
+// authoriseTransition returns an error if the actor may not make trans. The whom result is the person on whose behalf
+// the actor acts, or "".
 //
-// An officer who opened a case with documents missing may always make the request for them that follows, even if the
-// opening assigned the case to somebody else. At the counter, the two commands are a single act.
+// An officer who opens a case with documents missing must next ask the applicant for them. That officer may make the
+// request even if the opening assigned the case to somebody else.
 func (d *env) authoriseTransition(trans *procedure.Transition, now time.Time) (whom string, err error) {
 	whom, err = d.authorise(trans.By, now)
 	if err == nil {

@@ -21,7 +21,8 @@ func (d *env) takesStatedSupply(trans *procedure.Transition) bool {
 		return false
 	}
 
-	// Only an officer can attest when the applicant came. In a list of options, the actor Engine means any actor.
+	// Only an officer can attest when the applicant came. The actor is journal.Engine when options are listed for
+	// nobody in particular.
 	if !journal.IsOfficer(d.cmd.Actor) && d.cmd.Actor != journal.Engine {
 		return false
 	}
@@ -29,9 +30,9 @@ func (d *env) takesStatedSupply(trans *procedure.Transition) bool {
 		return true
 	}
 
-	// The transition leads to no other open state, so it can end the wait only by bringing the last document. The
-	// assignee then becomes responsible from the stated time. That would be unfair if the documents were handed in at
-	// another district's counter.
+	// The transition leads to no other open state, so it can end the wait only by bringing the last document. That
+	// makes the assignee responsible from the stated time. Do not allow this at another district's counter, because the
+	// assignee could not have known of the visit.
 	if d.isByOtherDesk() {
 		return false
 	}
@@ -76,8 +77,9 @@ func (d *env) checkStatedSupply(trans *procedure.Transition, now time.Time) erro
 }
 
 // stateSupply handles a visit of the applicant that an officer records after the fact. If the command states when the
-// applicant actually came (Command.Stated), it records that time in e.Gap. The timers then resume or restart from that
-// earlier time. Unlike a correction, this needs no confirmation by a head, because it gives the office no extra time.
+// applicant actually came (Command.Stated), it sets e.Gap to the period from then until the entry. The timers resume or
+// restart from that earlier time. Unlike a correction, this needs no confirmation by a unit head, because it gives the
+// office no extra time.
 //
 // The to parameter is the next state, or nil if the case stays in its state.
 func (d *env) stateSupply(e *journal.Entry, to *procedure.State) error {
@@ -88,8 +90,8 @@ func (d *env) stateSupply(e *journal.Entry, to *procedure.State) error {
 
 	e.Gap = journal.Gap{From: stated, To: e.At}
 	if staysInWait := to == nil; staysInWait {
-		// Leave the gap without an assignee. A Supplied entry will follow this one, and make the assignee responsible
-		// from the stated time.
+		// Charge the period to nobody here. The next entry (journal.Supplied) will end the wait, and make the assignee
+		// responsible from the stated time.
 		return d.checkCompletesSupply()
 	}
 

@@ -220,10 +220,9 @@ func (d *decider) offerTransitionAlarms(first *alarm, state *procedure.State) er
 // can apply again.
 var answerWithin = calendar.Limit{N: 1, Unit: calendar.WorkingDay}
 
-// afterTimeToAnswer postpones a timeout of a child case that asks an office for an answer, if that office has reopened
-// the child case. The office gets at least one working day (answerWithin) from the reopening. It may reopen the case
-// because its answer was lost in a database restore, or because an office closure, such as for a storm, was recorded
-// late.
+// afterTimeToAnswer postpones a timeout so that a reopened request does not expire at once. A request is a child case
+// in which another office answers the parent case. If that office reopens the request, it gets at least one working day
+// (answerWithin) to answer.
 //
 // If there was no such reopening, or if timeout is zero, it returns timeout unchanged.
 func (d *env) afterTimeToAnswer(timeout time.Time) time.Time {
@@ -254,17 +253,18 @@ func (d *env) isUsed(event, child string, due time.Time) bool {
 	return false
 }
 
-// nextEndedChild serves an automatic transition that fires each time a child case ends. The event parameter names the
-// transition. It returns the first child that has not triggered the transition yet, and the time at which that child
-// ended. If there is none, it returns the zero time and nil.
+// nextEndedChild finds the next child case to trigger an automatic transition that fires each time a child ends. The
+// event parameter names the transition. It returns when that child ended, and the child. If there is none, it returns
+// the zero time and nil.
 //
-// A child counts only if its ending was recorded during the current state, and the case uses its answer.
+// A child counts only if its ending was recorded during the current state, and it has not triggered the transition yet.
+// The case must also still use the child's result; see takesAnswerOf.
 func (d *env) nextEndedChild(event string) (time.Time, *casefile.Child) {
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
 		endedInThisVisit := child.EndedSeq > d.c.Fold.VisitSeq
-		// The transition is never triggered by an opinion that the procedure does not declare, or by an office that
-		// performs a step for this case.
+		// Two kinds of child never trigger the transition: one in which another office performs a step of this case,
+		// and one that an officer opened to get advice that the procedure does not prescribe.
 		mayTrigger := !child.IsSteps && !child.IsAdvisory()
 		if endedInThisVisit && mayTrigger && d.takesAnswerOf(child) && !d.isUsed(event, child.ID, time.Time{}) {
 			return child.EndedAt, child
@@ -273,12 +273,12 @@ func (d *env) nextEndedChild(event string) (time.Time, *casefile.Child) {
 	return time.Time{}, nil
 }
 
-// allChildrenEndedAt returns the due time of an automatic transition that waits for all child cases to end. That is
-// when the last relevant child ended, but not before Fold.NotBefore, the earliest time for any alarm of the case. The
-// time is zero if the case is still waiting for a child, or if the transition has already fired.
+// allChildrenEndedAt returns when trans, an automatic transition that waits for all child cases to end, is due. That is
+// when the last child ended, but not before Fold.NotBefore, the earliest time for any alarm of the case. The time is
+// zero if the case is still waiting for a child, or if trans has already fired.
 //
-// A new answer lets the transition fire again. An answer is new if its child was reopened, or was requested after the
-// case entered the state. The endedAgain result is the latest such child, or nil.
+// The transition can fire again for a child that was reopened, or was requested after the case entered the state. The
+// endedAgain result is the last such child to end, or nil.
 func (d *env) allChildrenEndedAt(
 	state *procedure.State, trans *procedure.Transition,
 ) (last time.Time, endedAgain *casefile.Child) {
@@ -286,17 +286,15 @@ func (d *env) allChildrenEndedAt(
 	last = d.c.Fold.NotBefore
 	for i := range d.c.Children {
 		child := &d.c.Children[i]
-		// Keep waiting for an open child only if the case still wants its answer. It does not if, for example, a newer
-		// request has replaced the child; see Heeds.
+		// Wait for an open child unless the case no longer needs its result, as when a newer child has replaced it.
 		//
-		// Also wait if a child was reopened after this case had acted on its answer, and the transition may depend on
-		// that answer. A head must first decide whether to roll this case back.
+		// Also wait if the case acted on a child's result, the child was then reopened, and the transition may depend
+		// on it. A unit head must first decide whether to roll this case back.
 		awaitsHead := child.IsRollbackPending() && reliesOn(state, trans, child)
 		if d.c.Heeds(child) && (d.c.IsOpenRequest(child) || awaitsHead) {
 			return time.Time{}, nil
 		}
-		// Skip children whose answers do not count. One example is a child that was reopened after this case had acted
-		// on its answer, unless a head has rolled this case back.
+		// Skip children whose results the case does not use, such as a child that has been replaced.
 		if child.Open() || !d.takesAnswerOf(child) {
 			continue
 		}
@@ -308,7 +306,7 @@ func (d *env) allChildrenEndedAt(
 		}
 	}
 
-	// A firing for a new answer is recorded under that child's ID, so the first firing does not prevent it.
+	// The transition can fire once for the state, and once more for each endedAgain child.
 	usedFor := ""
 	if endedAgain != nil {
 		usedFor = endedAgain.ID

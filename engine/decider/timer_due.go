@@ -104,14 +104,12 @@ func (d *env) firstLimit(t *sla.Timer) sla.Limit {
 	return declaredLimit(d.budget(t.Name), t, t.FirstLimit, t.FirstLimitIndex)
 }
 
-// declaredLimit returns a limit of t without its extensions. It is the common part of baseLimit, which asks for the
-// current limit, and firstLimit, which asks for the limit with which t first started.
+// declaredLimit returns the current or the original limit of t, without extensions. The caller chooses by passing
+// either t.BaseLimit and t.LimitIndex, or t.FirstLimit and t.FirstLimitIndex, as kept and index.
 //
-// A timer may store that limit itself, for example after a migration. The caller passes the stored value as kept, and
-// it is returned if it is set. Otherwise the result is the procedure's limit, budget.Limits[index].
-//
-// The procedure's limit may be a share of the case's total time, and not a duration. The result is then t.Limit, which
-// holds the share in minutes. That value includes no extension, because an extension would have set kept.
+// The result is kept if that is set, as it is after an extension or a migration. Otherwise it is the procedure's limit,
+// budget.Limits[index]. If that limit is a share of the case's total time, the result is t.Limit, which holds the share
+// in minutes.
 func declaredLimit(budget *procedure.Budget, t *sla.Timer, kept sla.Limit, index int) sla.Limit {
 	if index >= len(budget.Limits) || t.Limit == (sla.Limit{}) {
 		return kept

@@ -213,14 +213,16 @@ func (d *decider) extendStep(draft *journal.Entry, way route) error {
 	return d.addExtension(draft, &step, change)
 }
 
-// stepAfter works out how the current step gains from the extension of a timer that spans several steps. It returns an
-// extended copy of the step's timer, and the time added, which is zero if the step gains none.
+// stepAfter works out how much time the current step gains when a timer that spans several steps is extended. It
+// returns an extended copy of the step's timer, and the time added, which may be zero.
 //
-// If the two timers use different kinds of units, such as calendar days and working days, the step is converted to
-// working minutes. It then gains the working minutes between the other timer's old and new due dates.
+// Normally the step gains the same amount as that timer. If their units differ in kind, such as calendar days and
+// working days, the step's limit is converted to working minutes. It then gains the working minutes between that
+// timer's old and new due dates.
 func (d *decider) stepAfter(extension *sla.Change) (step sla.Timer, added calendar.Limit, err error) {
-	// Save the step's current limit (BaseLimit) and its first limit, both without extensions, because extendStep
-	// records them in its change. ConvertToMinutes may replace BaseLimit, but leaves FirstLimit as declared.
+	// Before raising the limit, save the two values that extendStep records: the current limit without extensions
+	// (BaseLimit), and the limit with which the step started (FirstLimit). ConvertToMinutes may replace BaseLimit, but
+	// not FirstLimit.
 	step = d.c.StepTimer
 	step.BaseLimit = d.baseLimit(&step)
 	step.FirstLimit = d.firstLimit(&step)

@@ -22,17 +22,17 @@ const maxFired = 100_000
 // to the time of the next such event, or to zero if there is none.
 func (d *decider) fireTimers(now time.Time) error {
 	for range maxFired {
-		// If the case acted on the answer of a child case that has since been reopened, ask a head whether to roll the
-		// case back to its wait for that child. A case can have only one pending correction, so the question may have
-		// to wait until an earlier correction is decided.
+		// If the case acted on the answer of a child case that has since been reopened, ask a unit head whether to roll
+		// the case back to its wait for that child. A case can have only one pending correction, so the question may be
+		// delayed until an earlier correction is decided.
 		if child := d.c.ChildPendingRollback(); child != nil {
 			if err := d.requestRollback(child); err != nil {
 				return err
 			}
 		}
 
-		// Request the opinions of other offices that have become required. Do this before firing alarms, so that a
-		// transition which waits for all child cases also waits for these opinions.
+		// The case's field values may now require it to consult other offices, each in a child case. Open those
+		// children first, so that a transition which waits for all child cases waits for them too.
 		if err := d.followFacts(); err != nil {
 			return err
 		}
@@ -127,8 +127,8 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	if err != nil {
 		return d.skipIfRefused(trigger, err)
 	}
-	// This case asks another office for its opinion, but that office's district did not accept the request. The office
-	// may never have seen the question, so a timeout must not count as its answer.
+	// This child case puts a question to another office, but that office's district did not accept the request. The
+	// office may never have seen the question, so a timeout must not count as its answer.
 	if d.c.AtDesk == journal.OfficeDeclined && d.endsInSilence(trigger, way.to) {
 		return d.skipTransition(trigger, journal.Unasked)
 	}
@@ -140,7 +140,7 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	if err != nil {
 		return d.skipIfRefused(trigger, err)
 	}
-	if way.to != nil { // the case leaves its state as of trigger.at, so retract the deadlines that passed later
+	if way.to != nil { // the case leaves its state as of trigger.at, so withdraw any later expiries and warnings
 		if err := d.retractAfter(trigger.at); err != nil {
 			return d.skipIfRefused(trigger, err)
 		}
@@ -149,8 +149,9 @@ func (d *decider) takeAutomatic(trigger *alarm) error {
 	e := d.draftAlarm(trigger, journal.Moved)
 	d.describeTrigger(e, trigger)
 	e.IsSilence = d.endsInSilence(trigger, way.to)
-	// Record how many of the parent's suspensions, resumptions and extensions had arrived. The parent uses the count to
-	// detect that the time ran out while one of them was still being delivered; see [casefile.Child.IsCrossed].
+	// This child case ends unanswered. A parent passes its suspensions, resumptions and extensions on to its children,
+	// so record how many this child has received. The parent can then tell whether one arrived too late; see
+	// [casefile.Child.IsCrossed].
 	if e.IsSilence {
 		e.Child.Followed = d.c.Fold.Followed.Count
 	}

@@ -110,7 +110,7 @@ type whatIfCounter struct {
 	actualCalendar *calendar.Calendar // the calendar that the run being judged really used
 }
 
-// readJournal replays entries, and collects the runs of the case's timers in w.runs.
+// readJournal replays entries for [WhatIf]. It fills w.runs with an element for each start of one of the case's timers.
 func (w *whatIfCounter) readJournal(entries []journal.Entry) error {
 	// Collect the migrations first, because a later migration may rename a state that was visited earlier.
 	for i := range entries {
@@ -222,7 +222,8 @@ type extension struct {
 	recorded, tried sla.Limit
 }
 
-// run returns the element of w.runs for the current run of t. It returns nil if there is none, or if t is nil.
+// run returns the element of w.runs that covers the time since t last started. It returns nil if there is none, or if t
+// is nil.
 func (w *whatIfCounter) run(t *sla.Timer) *recordedRun {
 	if t == nil {
 		return nil
@@ -235,8 +236,8 @@ func (w *whatIfCounter) run(t *sla.Timer) *recordedRun {
 	return nil
 }
 
-// step replays one journal entry for [WhatIf]. It records the entry's effect on timers in w.runs, and then applies the
-// entry to the case.
+// step replays one journal entry for [WhatIf]. It applies the entry to the case, and updates w.runs, which has an
+// element for each start of a timer.
 func (w *whatIfCounter) step(e *journal.Entry) error {
 	e = w.withoutIgnoredEffects(e)
 	for i := range e.TimerChanges {
@@ -248,7 +249,8 @@ func (w *whatIfCounter) step(e *journal.Entry) error {
 		}
 	}
 
-	// Undoing a transition or reopening the case cancels the runs and extensions of every entry from e.TakesBack on.
+	// Undoing a transition or reopening the case cancels every entry from e.TakesBack on, so forget the timer starts
+	// and extensions in those entries.
 	if e.Kind == journal.TakenBack || e.Kind == journal.Reopened {
 		w.drop(func(seq int64) bool { return seq >= e.TakesBack })
 	}
@@ -267,7 +269,7 @@ func (w *whatIfCounter) withoutIgnoredEffects(e *journal.Entry) *journal.Entry {
 	if slices.Contains(w.Without, e.Seq) {
 		e = new(*e)
 		e.Data = nil
-		e.Place = "" // with Place empty, the entry leaves the district classes, which select limits, unchanged
+		e.Place = "" // an entry that sets Place changes the district labels, such as "remote", that select limits
 		e.TimerChanges = nil
 	}
 
@@ -362,16 +364,16 @@ func (w *whatIfCounter) noteStart(e *journal.Entry, change *sla.Change, previous
 	}
 }
 
-// noteNewLimit records, for [WhatIf], a change to a timer's limit: a correction, a migration or an extension. It
-// updates the given run of that timer, and ignores other kinds of change.
+// noteNewLimit records a correction, migration or extension of a timer's limit while [WhatIf] replays a journal. It
+// updates run, the record of that timer since it last started. Other kinds of change are ignored.
 func (w *whatIfCounter) noteNewLimit(e *journal.Entry, change *sla.Change, run *recordedRun) {
 	switch change.Kind {
 	case sla.Correct:
 		w.choose(run, e, cmp.Or(change.BaseLimit, change.Limit))
 		run.replaced = nil
-		// A correction whose Limit equals its BaseLimit has no separate extensions. Any earlier extensions are part of
-		// the new limit (see refitRest), so do not count them twice. If another procedure version is assumed, keep
-		// them, because that version's limit does not include them.
+		// BaseLimit is the limit without extensions. If it equals Limit, the correction has merged any earlier
+		// extensions into the limit (see refitRest), so do not add them again. Keep them if another procedure version
+		// is assumed, because that version's limit does not include them.
 		if w.m == nil && change.BaseLimit == change.Limit {
 			run.extensions = nil
 		}
@@ -385,9 +387,9 @@ func (w *whatIfCounter) noteNewLimit(e *journal.Entry, change *sla.Change, run *
 	}
 }
 
-// correctExtension applies a timer change that corrects the amount of an earlier extension, as when 30 days were
-// granted instead of 3. An amount of zero removes the extension. It must be called before the change is applied to
-// run.timer.
+// correctExtension updates [WhatIf]'s record of a timer when the amount of an earlier extension is corrected, as when
+// 30 days were granted instead of 3. An amount of zero removes the extension. It must be called before the change is
+// applied to run.timer.
 func (run *recordedRun) correctExtension(change *sla.Change) {
 	for i, ext := range slices.Backward(run.extensions) {
 		if ext.seq != change.Extension {
@@ -401,8 +403,8 @@ func (run *recordedRun) correctExtension(change *sla.Change) {
 		return
 	}
 
-	// The extension is not in the list, so the run is a step that began after the extension. The extra time is part of
-	// the limit with which the step started.
+	// No extension matched, so this timer is for a step that began after the extension. Its starting limit already
+	// included the extra time, so correct that limit.
 	run.recorded.N += change.Limit.N - run.timer.Limit.N
 }
 
@@ -453,11 +455,11 @@ func (w *whatIfCounter) noteRecalculation(e *journal.Entry, change *sla.Change) 
 	}
 }
 
-// choose sets the two time limits that [WhatIf] compares for one run of a timer. The first, run.recorded, is the limit
-// in the journal, which the caller passes in. The second, run.tried, is the limit that the assumed procedure version
-// would have chosen at this entry, if a version is assumed.
+// choose sets the two time limits that [WhatIf] compares for a timer, when the entry e starts the timer or corrects its
+// limit. run.recorded is the limit in the journal, which the caller passes in. run.tried is the limit that the assumed
+// procedure version (w.m), if any, gives the case at that entry.
 //
-// If the second limit cannot be determined, choose sets run.isUnknown.
+// If run.tried cannot be determined, choose sets run.isUnknown.
 func (w *whatIfCounter) choose(run *recordedRun, e *journal.Entry, recorded sla.Limit) {
 	run.recorded = recorded
 	if w.m == nil { // no other version is assumed, so the recorded limit applies
@@ -478,8 +480,8 @@ func (w *whatIfCounter) choose(run *recordedRun, e *journal.Entry, recorded sla.
 		return
 	}
 
-	// run.date holds only the date field of the recorded limit, so a different limit that is a date cannot be
-	// calculated.
+	// A limit may be a date field ("until FIELD"). The replay saves that field's value only for the recorded limit, so
+	// it cannot calculate the due date for any other such limit.
 	run.isUnknown = tried.Until != "" && tried != recorded
 }
 

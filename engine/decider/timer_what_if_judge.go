@@ -28,8 +28,8 @@ func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 	}
 	limit := run.recorded
 	isWait := run.isWait
-	// If another procedure version is assumed, that version determines the limit and whether the state is a wait. state
-	// is nil for a declared timer, which is never a wait.
+	// If another procedure version is assumed, that version determines the limit, and whether the state is a wait, in
+	// which the office has no work to do. state is nil unless run times a step.
 	if w.m != nil {
 		state := w.m.State(run.State)
 		limit = w.counter().LeftOf(run.tried, timer.Balance)
@@ -40,12 +40,11 @@ func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 		return nil
 	}
 
-	// Keep the actual result if the assumptions change nothing for this run. That requires the same limit, the same
-	// calendar, and no ignored corrections. It also requires that the run was not really a wait: a wait gets here only
-	// if the assumed version treats it as work.
+	// Keep the actual result if the assumptions change nothing: the limit and the calendar are the same, no correction
+	// is ignored, and a wait has not become a working step.
 	//
-	// Also keep the actual result if the limit is a date and the timer was paused, because the date alone then does not
-	// determine the due date; see untilDue in package sla.
+	// Also keep it if the limit is a date and the timer was paused, because the date alone then does not determine the
+	// due date; see untilDue in package sla.
 	changesCounting := w.Calendar != nil || len(w.Without) > 0
 	isUnchanged := limit == run.recorded && !run.isWait && !changesCounting
 	isPausedUntilDate := limit.Until != "" && len(timer.Pauses) > 0
@@ -59,8 +58,8 @@ func (w *whatIfCounter) judge(run *recordedRun, end time.Time) error {
 		if err != nil {
 			return err
 		}
-		// run.date is only the field's latest value, so rely on WasLate for an earlier date that was missed. A run that
-		// began after the date is due at its start, so it is not late if it ended at that same instant.
+		// run.date holds only the date field's latest value, so WasLate covers any earlier value that was missed. A
+		// timer that started after the date is due at its start.
 		endsAfterDate := !due.IsZero() && end.After(calendar.Later(due, timer.Started))
 		run.WouldBeLate = run.WasLate || endsAfterDate
 		return nil
@@ -111,12 +110,12 @@ func (w *whatIfCounter) expiresBeforeMigration(run *recordedRun, end time.Time) 
 	return false, nil
 }
 
-// dueWithExtensions returns when one run of a timer would be due if it had the given limit, plus the extensions that it
-// really got.
+// dueWithExtensions returns, for [WhatIf], when a timer would be due if it had the given limit, plus the extensions
+// that it really got.
 //
-// Under a shorter limit, the timer might have expired before an extension was granted. That extension could not have
-// prevented the delay, so it and all later extensions are left out. The exception is an extension that was in time
-// under the limit of its own day; see wasTimelyThen.
+// Under a shorter limit, the timer may expire before an extension was granted. That extension comes too late, so it and
+// all later extensions are left out. It still counts if the limit was shortened only after it was granted; see
+// wasTimelyThen.
 func (w *whatIfCounter) dueWithExtensions(run *recordedRun, limit sla.Limit) (time.Time, error) {
 	for i, ext := range run.extensions {
 		due, err := run.extendedDue(w.counter(), limit, i)
@@ -158,9 +157,9 @@ func (w *whatIfCounter) wasTimelyThen(run *recordedRun, index int, last sla.Limi
 		return true, nil
 	}
 
-	// The extension looks late. If the run was really on time, the cause may be unrelated to the assumptions, such as
-	// an office closure that was withdrawn later. So compare with the due date that run.actual gives without the
-	// assumptions, and reject the extension only if the assumptions make that date earlier.
+	// The extension looks late. If the timer was really on time, the cause may be unrelated to the assumptions, such as
+	// an office closure that was withdrawn later. So repeat the calculation with run.actual, the timer as it really
+	// ran. Reject the extension only if the assumptions make the due date earlier.
 	isSame := func(other extension) bool { return other.seq == ext.seq && other.at.Equal(ext.at) }
 	actualIndex := slices.IndexFunc(run.actual.extensions, isSame)
 	if run.WasLate || actualIndex < 0 {
@@ -222,15 +221,16 @@ func (run *recordedRun) extendedDue(counter sla.Counter, limit sla.Limit, n int)
 	return due, nil
 }
 
-// resolveShare converts a step's assumed limit (step.tried) from a share of the case's total time into working minutes.
-// It uses the total as it would have been when the step began, under the procedure version that [WhatIf] assumes.
+// resolveShare works out a step's time limit for [WhatIf], when the assumed procedure version gives the step a share of
+// the case's total time. It replaces the share in step.tried with working minutes, using the total as it would have
+// been when the step began.
 func (w *whatIfCounter) resolveShare(step *recordedRun) error {
 	began := step.timer.Started
 	endsAfterStepBegan := func(p calendar.Pause) bool { return p.Open() || p.To.After(began) }
 
-	// Find the last run of the total timer that had started by then, and keep only the pauses that had ended. A run
-	// simulated by runOverVisits has seq 0, so it qualifies whenever it started. Skip a run whose limit is unknown. If
-	// no run is found, total stays inactive and limitOfShare returns the share unreduced.
+	// Rebuild the timer for the whole case as it was then: take its latest start with a known limit, and only the
+	// pauses that had ended. A timer simulated by runOverVisits has seq 0, so it always passes the test on seq. If none
+	// is found, total stays inactive and limitOfShare returns the full share.
 	var total sla.Timer
 	for _, run := range w.runs {
 		if run.Timer == w.m.TotalName() && run.seq <= step.seq && !run.isUnknown {

@@ -91,11 +91,12 @@ func (d *decider) transfer(e *journal.Entry) error {
 	return d.endInPlace(e, procedure.Transferred)
 }
 
-// These constants define when a transfer to another district is prompt. It must be made within promptTransferTime of
-// working time after the application was first received, and within the first 1/promptTransferParts of the time limit.
+// These constants limit how long a district may keep a misdirected application before transferring it to another
+// district. It has promptTransferTime of working time from the first receipt, or 1/promptTransferParts of the case's
+// time limit if that is shorter.
 //
-// After a prompt transfer, the receiving district is responsible for the original due date. Without this rule, an
-// office would get better statistics by refusing a misdirected application than by passing it on.
+// If it transfers the case in time, the receiving district is responsible for the original due date. An office
+// therefore loses nothing in its statistics by passing an application on instead of refusing it.
 const (
 	promptTransferTime  = 8 * time.Hour
 	promptTransferParts = 4

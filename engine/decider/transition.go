@@ -278,10 +278,9 @@ func (d *decider) chooseRoute(trans *procedure.Transition, e *journal.Entry, ins
 		d.facts.To = to
 	}
 
-	// An office's objection stays visible to guards until it is lifted, even if that office has been asked again. A
-	// transition that fires whenever any child case answers is an exception, and sees only the current requests.
-	// Otherwise an answer from a second office would make it act on the first office's old objection, before the first
-	// office could reply.
+	// Guards normally see an office's objection until it is lifted, even if that office has been asked again. Hide such
+	// old objections from a transition that fires whenever any child case answers. This gives the objecting office time
+	// to reply, even if another office answers first.
 	d.facts.ReadsOnlyCurrent = trans.Automatic() && trans.After.Kind == procedure.TriggerAnyChild
 	defer func() { d.facts.ReadsOnlyCurrent = false }()
 

@@ -14,8 +14,9 @@ import (
 // the changes to timers, and the suspension or the new state. It then applies the entry to the working copy of the
 // case.
 //
-// It can still return a refusal, for example if a document to be issued has no file. The caller must then discard the
-// draft.
+// It can still return a refusal, and the caller must then discard the draft. For example, a required opinion has not
+// been requested, a corrected value shows that the case took the wrong branch earlier, or a document to be issued has
+// no file.
 func (d *decider) takeTransition(draft *journal.Entry, next transitionPlan) error {
 	transition := next.transition
 	draft.Branch = next.branchNumber
@@ -61,7 +62,8 @@ func (d *decider) takeTransition(draft *journal.Entry, next transitionPlan) erro
 
 // arrive writes the effects of entering the next state into the draft entry: the new assignee, and the changes to the
 // procedure's timers. If the state is final, arrive stops the step timer and notifies the open child cases. Otherwise
-// it starts the step timer and requests the state's child cases.
+// it starts the step timer, tells any office that is still doing the previous step to stop, and requests the new
+// state's child cases.
 func (d *decider) arrive(draft *journal.Entry, next transitionPlan) error {
 	to := next.to
 	draft.To = to.Name
@@ -69,9 +71,8 @@ func (d *decider) arrive(draft *journal.Entry, next transitionPlan) error {
 	draft.Wait = to.WaitsFor
 
 	draft.Assignee = next.assignee
-	// If another office has to do the step, the case waits for that office. Set the wait here, because one kind of
-	// state does not declare it: the state in which an office gives its opinion is declared as work. It becomes a wait
-	// if that office cannot receive the request, and this district records the answer on its behalf; see
+	// If another office has to do the step, the case waits for that office, even if the state declares no wait. That
+	// happens when this district records an opinion on behalf of an office that cannot receive the request; see
 	// journal.DeskReason.
 	if !draft.Assignee.Office.IsZero() {
 		draft.Wait = procedure.WaitsForAgency
@@ -123,8 +124,9 @@ func (d *decider) stay(e *journal.Entry) error {
 // makeOpening turns e, the entry being built for a transition, into the first entry of a new case's journal. It sets
 // the kind to Opened, and fills in e.Opening with the case's identity, procedure version and links to other cases.
 func (d *decider) makeOpening(e *journal.Entry) {
-	// If this case replaces a voided case, Predecessor may hold that case's time of receipt and timers, however long
-	// ago it was voided. Keep them only if this case is opened soon enough.
+	// Predecessor is a snapshot of an earlier case that this case follows. If that case was voided (cancelled as a
+	// mistake), inherit its time of receipt and timers only if the voiding was recent. Then record whether the
+	// applicant has brought any new file.
 	d.c.Predecessor.DropUnlessTakenOver(d.cal, e.At)
 	casefile.CompleteChain(&d.c.Predecessor, e)
 
@@ -153,8 +155,8 @@ func (d *decider) makeOpening(e *journal.Entry) {
 		e.Opening.Similar = d.cmd.Similar
 	}
 
-	// An officer may open a case although documents are missing. Move their names to Opening.Lacks, because Entry.Lacks
-	// would count as a request to the applicant, and that request is made by the next command.
+	// An officer may open a case although documents are missing, and request them from the applicant with a separate
+	// command. Entry.Lacks means that they have been requested, so move their names to Opening.Lacks.
 	if isIncompleteOpening(d.m, d.c, d.cmd) {
 		e.Opening.Lacks = slices.Clone(e.Lacks)
 		e.Lacks = e.Lacks[:0]

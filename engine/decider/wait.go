@@ -25,8 +25,8 @@ var (
 // the days for which a notice must be posted in public. During such a period, transitions that would cut it short are
 // refused.
 func (d *env) isInWaitingPeriod(now time.Time) bool {
-	// A preview of the due date makes all its transitions at once, so it must not be held up. The test for an ended
-	// case is only a safeguard, because ending a case clears Wait.
+	// WaiveBy marks a preview, which simulates the case's transitions to predict its due date, and so must not wait.
+	// The test for an ended case is only a safeguard, because ending a case clears Wait.
 	isPreview := d.waive&WaiveBy != 0
 	if d.c.Wait != procedure.WaitsForDate || d.c.Ended() || isPreview {
 		return false
@@ -39,8 +39,8 @@ func (d *env) isInWaitingPeriod(now time.Time) bool {
 		return false
 	}
 
-	// A step whose limit is all the case's remaining time has no period of its own, and waiting that long would make
-	// the case late. limits is empty if the state declares a reason for waiting instead of a limit.
+	// With IsRest, the step has no period of its own, and is due only when the case's total time runs out. Do not hold
+	// the case that long. The list of limits is empty if the state declares only a reason for waiting.
 	visit := &d.c.StepTimer
 	limits := state.Within.Limits
 	if visit.LimitIndex < len(limits) && limits[visit.LimitIndex].Limit.IsRest {

@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/sla"
 )
 
-// actor returns the party that a finding should name for the action recorded in entry e. An action is charged to
-// whoever performed it (law 4 of package engine).
+// actor returns the party that a finding should name for the action recorded in entry e. An action is attributed to
+// whoever performed it, who need not be the assignee.
 //
 // That is the officer who made the entry or, for a correction, the officer who requested it. If no officer of this
 // district acted, actor returns the unit to which the case was assigned.

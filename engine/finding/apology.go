@@ -240,11 +240,11 @@ func (s *search) longestAbleToApologise(deadline time.Time) (longest attribution
 	return unit.Party, true
 }
 
-// partyToApologise returns who was responsible for apologising to the applicant for a delay during the given span. That
-// is normally the party that is charged with the span's time.
+// partyToApologise returns who was responsible for apologising to the applicant for a delay during one period of the
+// case. That is normally the party that is held responsible for the period's time.
 //
-// A supervisor may have ruled afterwards that some unit is to be charged with that time. Such a ruling relieves the
-// officer, but the duty to apologise stays with the unit that was originally responsible.
+// A head may later have charged that time to a unit of their choice. The result is then the unit that was originally
+// responsible, without naming its officer.
 func partyToApologise(span *attribution.Span) attribution.Party {
 	if span.Reason == attribution.Ruled && span.Party.Kind != attribution.ExcusedParty {
 		return span.Unruled.Party.WithoutOfficer()

@@ -38,9 +38,12 @@ type pingPong struct {
 	sentOut bool // whether the last handover sent the case out again, instead of returning it
 }
 
-// find adds a finding for each pair of assignees that sent the case back and forth. As such a series grows, its new
-// finding replaces the one for the shorter series. find does nothing unless the case comes from another system's event
-// log.
+// find adds a finding for each pair of assignees that sent the case back and forth. If the pair keeps doing so, its
+// finding is updated. When checking officers, find skips pairs from different units, which are a matter for the check
+// of units.
+//
+// The findings also go into s.loops, so that delays during the back-and-forth are not reported separately. find does
+// nothing unless the case comes from another system's event log.
 func (d pingPongs) find(s *search) {
 	if !s.isObserved() {
 		return

@@ -17,8 +17,9 @@ import (
 type caseDetector interface{ find(*search) }
 
 // search holds the state for examining one case's history for suspicious patterns. The indicator set lists the rules to
-// apply. Each rule's [caseDetector] runs in turn, and appends its results to the found field. The indicator field is
-// the rule that is currently being applied.
+// apply, and the indicator field is the current one. Each rule's [caseDetector] runs in turn, and appends its results
+// to the found field. The delays field lists the delays reported so far, so that further delays by the same unit can be
+// merged into those findings.
 type search struct {
 	*history.History
 	indicatorSet *IndicatorSet
@@ -33,7 +34,7 @@ type search struct {
 	loops []Finding
 	times *attribution.Breakdown // cached by breakdown
 
-	allPasses []journalPass // cached by passes
+	allPasses []journalPass // the actions that sent the case away, such as forwards; cached by passes
 	hasPasses bool
 
 	// next is the earliest time after Until at which the findings could change without a new entry. It is complete only
@@ -203,7 +204,8 @@ func isWithin(cal *calendar.Calendar, limit calendar.Limit, from, to time.Time) 
 // It returns the zero time if the limit does not expire by the end of the given period, or if the calendar cannot
 // compute the due date.
 func (s *search) expiry(limit calendar.Limit, from time.Time, period *span, pauses []calendar.Pause) time.Time {
-	// Skip the calendar lookup if the period is clearly too short, unless the expiry is needed for s.next.
+	// Skip the calendar lookup if the period is clearly too short. An ongoing period may still need it, so that hasCome
+	// can schedule the next check of the case (s.next).
 	isTooShort := period.end.Sub(from) < minDuration(limit)
 	isNeededForNext := period.to == nil && s.wantsNext
 	if isTooShort && !isNeededForNext {

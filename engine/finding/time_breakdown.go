@@ -65,9 +65,9 @@ func (s *Survey) addBreakdown(h *History) {
 
 		// The history ends with the period, so only the start of a span needs clipping.
 		inPeriod := h.Calendar.Between(calendar.Later(span.From, s.From), span.To)
-		// The recorded assignee does not show all of the owner's time: a unit's only officer in a role holds a case
-		// without claiming it, and a vacancy is attributed to the unit above. Unruled.Party shows that time even if a
-		// head has excused it.
+		// The owner can have a case without being its recorded assignee. For example, the only officer in a role need
+		// not claim the case. So also check Unruled.Party, which is who was responsible before any unit head excused or
+		// reassigned the time.
 		isWithOwner := s.Owner.matches(span.Assignee.Unit, span.Assignee.Officer) || isOwner(span.Unruled.Party)
 		isUnitsTime := span.Party.WithoutOfficer().Kind == attribution.UnitParty
 		switch {

@@ -32,8 +32,9 @@ func (t *Trace) Observe(at time.Time, state, unit string) error {
 	return t.history.Observe(history.Observation{At: at, State: state, Assignee: journal.Assignee{Unit: unit}})
 }
 
-// Findings returns the suspicious patterns in the trace, as of its last event. Each finding's Evidence lists events by
-// number, counted from 1, and those events are sufficient to show the pattern.
+// Findings returns the suspicious patterns in a case that was imported from another system's event log, as of its last
+// event. Each finding's Evidence lists events by number, counted from 1. If a finding is about handovers between units,
+// its Evidence also includes the earlier events that show who sent the case.
 func (t *Trace) Findings() []Finding {
 	t.history.Until = t.history.Case.At
 	found := Find(t.system, t.history)

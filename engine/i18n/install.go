@@ -38,8 +38,9 @@ func Install(catalogues ...*Catalogue) {
 // indexByWording returns a map from each message's built-in Vietnamese and English to its translation in the catalogue.
 // A [Text] that was decoded from JSON has only those two strings, so [Text.In] needs this map to translate it.
 //
-// The map covers only motcua's own messages. Otherwise a name that must not be translated could happen to match some
-// other entry of the catalogue.
+// The map covers only the engine's own messages, which are those with a built-in Vietnamese translation. A catalogue
+// may also translate a host program's messages. Those are left out, so that a proper name with the same wording is not
+// translated by accident.
 func indexByWording(c *Catalogue) map[Text]string {
 	// Sort by context, so that the message without a context wins if two messages have the same wording.
 	byContext := func(a, b key) int { return cmp.Compare(a.context, b.context) }
@@ -85,8 +86,12 @@ func (l Lang) Known() Lang {
 	return EN
 }
 
-// In returns the text in language l, for display. A translation from an installed catalogue takes precedence over the
-// built-in wording. An empty l means Vietnamese, and an unsupported language falls back to English; see [Lang.Known].
+// In returns the text in language l, for display. An empty l means Vietnamese, and an unsupported language falls back
+// to English; see [Lang.Known].
+//
+// If a catalogue of translations for l was passed to [Install], it takes precedence over the built-in wording. In then
+// uses the message or translation that was saved when t was created. If t has neither, In searches the catalogue for
+// its VI and EN fields.
 func (t Text) In(l Lang) string {
 	l = l.Known()
 	for _, c := range installed {

@@ -54,11 +54,11 @@ type ChildRequest struct {
 	AtDesk DeskReason
 }
 
-// AskersIn returns the officers of the asked district who may not give this opinion, because they asked for it
-// themselves. It translates r.Askers into the ids that those officers have in the asked district, and leaves out
-// officers of unrelated districts.
+// AskersIn returns the officers of a district who may not answer r, a request for that district's opinion, because they
+// made the request themselves. It converts the ids in r.Askers to those used in that district, and omits officers of
+// unrelated districts.
 //
-// The lineage parameter lists the asked district, and any districts that share its staff after a merger. The parent
+// The lineage parameter lists that district, and any districts that share its staff after a merger. The parent
 // parameter is the district of the requesting case. For example, if r.Askers is ["an", "west:binh"], parent is "east"
 // and lineage is ["west"], the result is ["binh"].
 func (r *ChildRequest) AskersIn(lineage []string, parent string) []string {
@@ -145,7 +145,7 @@ type ChildNotice struct {
 // delivers the change to the child.
 type NoticeChange string
 
-// The values of NoticeChange.
+// The changes that a parent case can pass on to a child case: suspending it, resuming it, or extending its due date.
 const (
 	NoticeSuspends NoticeChange = EventParentSuspended
 	NoticeResumes  NoticeChange = EventParentResumed
@@ -165,23 +165,21 @@ type RelativeEvent struct {
 	Event string
 	// Seq is the sequence number of the reported entry in the other case's journal.
 	Seq int64
-	// WasActedOn has a different meaning in each of two kinds of entry.
+	// WasActedOn concerns the child's answer, and its meaning depends on the kind of entry.
 	//
-	// In a ChildReopened entry, it means that the parent has moved on or ended since the child answered. A head must
-	// then decide whether to roll the parent back.
+	// In a ChildReopened entry, the parent has moved on or ended since the child answered. The head of a unit must then
+	// decide whether to roll the parent back.
 	//
-	// In a ChildEnded entry, it means that the entry's Data is recorded but not copied into the parent. Either the
-	// parent acted on an earlier answer of this child and has not been rolled back, or a newer request has replaced
-	// this child.
+	// In a ChildEnded entry, the answer's values are recorded but not copied into the parent. Either the parent acted
+	// on an earlier answer of this child and has not been rolled back, or a newer request has replaced this child.
 	WasActedOn bool
-	// Followed counts the parent's suspensions, resumptions and extensions that had reached the child when a timeout
-	// ended it. The parent uses the count to detect that one of them was still on its way. It is set both in the
-	// child's entry and in the parent's ChildEnded entry.
+	// Followed is set if the child's time to answer ran out. A parent passes its suspensions, resumptions and
+	// extensions on to its children, and Followed is how many of them this child had received. The parent compares it
+	// with the number sent. It is set both in the child's entry and in the parent's ChildEnded entry.
 	Followed int
-	// IsCrossed is set in a ChildEnded entry if a request for an opinion timed out, but the timeout was unfair. Either
-	// the parent has been suspended since the timeout, or a suspension, resumption or extension had not reached the
-	// child yet. The timeout then does not count as an answer, and the request counts as recalled (cancelled by the
-	// parent).
+	// IsCrossed is set in a ChildEnded entry if a request for an opinion timed out, but the timeout does not count as
+	// an answer. Either the parent has been suspended since the timeout, or a suspension, resumption or extension had
+	// not yet reached the child. The request is then treated as cancelled by the parent.
 	IsCrossed bool
 	// IsDeclined reports that the asked district did not accept the request, so the child was never opened.
 	IsDeclined bool

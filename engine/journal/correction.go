@@ -8,8 +8,8 @@ import (
 )
 
 // Correction describes the correction of a mistake in a case. It appears in the entry that carries out the correction.
-// If a head must confirm the correction, it also appears in the request, and in any entry that declines the request.
-// New values and documents are in [Entry.Data] and [Entry.Documents].
+// Some corrections must first be confirmed by the head of a unit. The Correction then also appears in the entries that
+// request or decline it. New values and documents are in [Entry.Data] and [Entry.Documents].
 type Correction struct {
 	// Event is the kind of correction: [EventCorrect], [EventVoid], [EventReopen] or [EventReceivedEarlier].
 	Event string

@@ -114,21 +114,23 @@ type Entry struct {
 	// TakesBack is the sequence number of the transition that a TakenBack or Reopened entry undoes. A Reopened entry
 	// also cancels every later transition.
 	TakesBack int64
-	// Questions lists the findings that an Answered entry responds to. Such an entry has at least one.
+	// Questions lists the findings (suspicious patterns in the journal) that an Answered entry explains. Such an entry
+	// has at least one.
 	Questions []Question
 	// Correction is set if [Kind.IsCorrection] is true.
 	Correction *Correction
 	// Migration is set in a Migrated entry.
 	Migration *Migration
-	// Gap is set in Reopened and ReceivedEarlier entries, and for a transition with a [Entry.StatedSupply]. In a
+	// Gap is a past period that the entry accounts for, such as the time from a mistaken ending to the reopening. It is
+	// set in Reopened and ReceivedEarlier entries, and for a transition with a [Entry.StatedSupply]. In a
 	// ReceivedEarlier entry, Gap.From is the corrected time of receipt and Gap.To is the time that it replaces, so From
 	// can be after To.
 	Gap Gap
 	// Officer is the officer whom a Reminded, Asked, Admitted or Excluded entry concerns.
 	Officer string
 	// IsSilence marks a transition by which a child case ends because its time to answer ran out. It also marks the
-	// parent's ChildEnded entry for that ending. Silence does not lift an objection that the asked office made earlier.
-	// IsSilence is not set in a state that only waits for a date.
+	// parent's ChildEnded entry for that ending. Such an ending does not lift an objection that the asked office made
+	// earlier. IsSilence is not set in a state that only waits for a date.
 	IsSilence bool
 	// HeldBy is the officer who had the case in the step or unit that this transition or forward leaves. If the case
 	// comes back, it goes to that officer. HeldBy is "" if no officer had the case, or if the step was a wait for the
@@ -141,13 +143,13 @@ type Entry struct {
 	Readers []Reader
 	// Answer is the sequence number of the entry that an AnswerAccepted or AnswerReturned entry reviews.
 	Answer int64
-	// Ruling is set in a Ruled entry, and in no other kind.
+	// Ruling says who is responsible for a past delay. It is set in a Ruled entry, and in no other kind.
 	Ruling *Ruling
 	// Request is set in a RequestChanged entry. In the child case's own journal, it has only the date of an extension.
 	Request RequestChange
-	// Classes holds labels of a district, such as "remote", that select the case's time limits from this entry on. Only
-	// the opening, or an entry that sets Place, changes the case's classes; see [Entry.SetsClasses]. An entry that
-	// requests a correction only proposes them. The list is sorted, and never modified.
+	// Classes holds a district's labels, such as "remote", which select the case's time limits from this entry on. They
+	// take effect only in the opening or in an entry that sets Place, and not while a correction is merely requested;
+	// see [Entry.SetsClasses]. The list is sorted, and never modified.
 	Classes []string
 	// Place is the district whose labels are in Classes. It is set if the command sets the field [procedure.Place],
 	// which says where the land or business lies. If that field names no district, Place is the case's own district.

@@ -22,9 +22,10 @@ const (
 	EventHandBack = procedure.HandBackEvent
 	// EventTakeBack undoes the last transition shortly after it was made.
 	EventTakeBack = procedure.TakeBackEvent
-	// EventErase erases the personal values whose commitments are in [decider.Command.Documents].
+	// EventErase erases the personal values whose salted hashes are in [decider.Command.Documents].
 	EventErase = procedure.EraseEvent
-	// EventAnswer gives an explanation for the findings in [decider.Command.Questions].
+	// EventAnswer explains findings, which are suspicious patterns in the journal, such as a long delay.
+	// [decider.Command.Questions] lists them.
 	EventAnswer = procedure.AnswerEvent
 
 	// EventChildEnded notifies a parent case that its child case has ended.
@@ -46,9 +47,10 @@ const (
 	EventAsk = "ask_explanation"
 	// EventExplain gives the explanation that the actor was asked for.
 	EventExplain = "give_explanation"
-	// EventAcceptAnswer accepts the explanation, or the answer to a finding, that [decider.Command.Answer] identifies.
+	// EventAcceptAnswer accepts the explanation that [decider.Command.Answer] identifies. The explanation may answer
+	// [EventAsk], or a finding (a suspicious pattern in the journal, such as a long delay).
 	EventAcceptAnswer = "accept_answer"
-	// EventReturnAnswer rejects such an explanation or answer, so that it has to be given again.
+	// EventReturnAnswer rejects such an explanation, so that it has to be given again.
 	EventReturnAnswer = "return_answer"
 )
 
@@ -121,9 +123,9 @@ const EventFlag = "case.flag"
 // send it. An auditor may send it if nobody with access is left, or if the case is open and everybody with access is on
 // leave.
 //
-// A district's administrator appoints the district's own auditors, and could gain access that way. Such an auditor must
-// therefore use [ChannelCommandLine] if they were appointed after the case was opened. An auditor from another district
-// acts as "district:id", and the caller must have checked their post.
+// An auditor whom the case's district appointed after the case was opened must use [ChannelCommandLine]. This stops the
+// district's administrator from gaining access by appointing an auditor. An auditor from another district acts as
+// "district:id", and the caller must have verified their appointment.
 //
 // The name is not reserved: if the current state has a transition of the same name, the command makes that transition.
 const EventAdmit = "admit_reader"

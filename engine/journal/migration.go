@@ -98,9 +98,9 @@ func (m StateMap) Former(name string) string {
 	return name
 }
 
-// Waived looks up a step that the map waives, which means that a migrating case may skip it. It takes the name that
-// [StateMap.Rename] gives the step, and returns the step's name in the old procedure version. It returns "" if the step
-// is not waived.
+// Waived looks up a state that m waives, meaning that a case may skip it when it migrates to a new procedure version.
+// It returns the state's name in the old version, or "" if the state is not waived. The name parameter is the state's
+// name after the migration, as returned by [StateMap.Rename].
 func (m StateMap) Waived(name string) string {
 	for _, x := range m {
 		if x.To == "" && m.Rename(x.From) == name {

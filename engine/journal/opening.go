@@ -29,8 +29,8 @@ type Opening struct {
 	// Follows is the id of the earlier case that this case corrects, repeats or appeals, or "".
 	Follows string
 	// Similar holds the ids of the cases that resembled this case when it was opened, but that it does not follow. Only
-	// an audit may use them: a resemblance must not affect a timer, a count or a finding. Never show them to an
-	// applicant, because they may belong to another person of the same name.
+	// an audit may use them: a resemblance must not affect a timer, a count or a finding (a reported suspicious
+	// pattern). Never show them to an applicant, because they may belong to another person of the same name.
 	Similar []string
 	// Tightened holds the time limits that the district had shortened when the case was opened.
 	Tightened []TightenedLimit
@@ -45,14 +45,14 @@ type Opening struct {
 	Askers []string
 	// Limit is the time to answer that the parent has given this child case, or zero; see [ChildRequest.Limit].
 	Limit sla.Limit
-	// Balance is set if this child case does one of its parent's steps, and earlier visits have used part of that
-	// step's time. Limit is then only the time that remains, and Balance records the time allowed and the time used.
+	// Balance is set if the parent has delegated a step to this child case, and has already used part of that step's
+	// time. Limit is then only the time that remains, and Balance records the time allowed and the time used.
 	Balance sla.Balance
 	// AtDesk is set if the case asks for the opinion of an office that cannot receive the request, and says why. The
 	// parent's district then records the answer on that office's behalf.
 	AtDesk DeskReason
-	// AskedUnit is the unit that was asked to do the work of one of the parent's states; see [ChildRequest]. It is ""
-	// for any other kind of case, and if the request named only a district.
+	// AskedUnit is the unit to which the parent has delegated a step through this child case; see [ChildRequest]. It is
+	// "" for any other kind of case, and if the request named only a district.
 	AskedUnit string
 	// Lacks names, in sorted order, the documents that were missing when an officer opened the case.
 	Lacks []string

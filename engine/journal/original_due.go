@@ -45,7 +45,7 @@ const (
 	AttestedByApplicant     Attester = "applicant"
 	AttestedByOtherDistrict Attester = "other_district" // another district answered a request
 	// AttestedByProcedure means that the procedure allows the time. Examples are a waiting period that ended on its
-	// date, and a prompt transfer to another district.
+	// date, and a timer that restarted because the case was transferred to another district soon after it was received.
 	AttestedByProcedure Attester = "procedure"
 	AttestedByOffice    Attester = "office" // only the office itself, in all other situations
 )
@@ -59,8 +59,9 @@ func (p *OriginalDue) LegalDate() time.Time {
 	return p.Due
 }
 
-// MoveDate updates p after the timer's due date has changed to move.To. A later date is appended to p.Postponements. An
-// earlier date shortens or removes the most recent postponements, and lowers p.Due if necessary.
+// MoveDate records in p, the history of a timer's due date, that the date has changed to move.To. A later date is
+// appended to p.Postponements. An earlier date shortens or removes the most recent postponements. If it is earlier than
+// the original date, p.Due, it replaces that too.
 //
 // For example, suppose that the date was postponed from 5 June to 10 June and then to 15 June. Moving it to 12 June
 // leaves postponements to 10 and 12 June. Only the date of the second postponement changes; its other fields are kept.
@@ -79,13 +80,12 @@ func (p *OriginalDue) MoveDate(move Postponement) {
 	}
 }
 
-// GainsInPause reports whether an entry will postpone the due date of the timer that p tracks, which must be paused
-// after the entry. That is so if the entry gives the timer more time, as an extension or a new holiday does. It is also
-// so if the entry ends one wait while the timer stays paused for another.
+// GainsInPause reports whether e gives more time to the paused timer that p tracks, as an extension or a new holiday
+// does. An entry that ends one wait while the timer stays paused for another counts too. Call it only if the timer is
+// paused after e.
 //
-// A paused timer has no due date, so the postponement appears only when the timer resumes. If only the office vouches
-// for the entry, the caller sets p.NextAttester. The postponement is then attributed to the office, and not to whoever
-// ends the pause.
+// A paused timer has no due date, so the postponement appears only when the timer resumes. The caller uses the result
+// to attribute that postponement to the office that added the time, rather than to whoever ends the pause.
 func (p *OriginalDue) GainsInPause(e *Entry) bool {
 	endsWait := e.Kind == Moved || e.Kind == Resumed
 	for i := range e.TimerChanges {

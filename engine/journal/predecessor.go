@@ -55,13 +55,13 @@ type Predecessor struct {
 	// EarlierCases lists the application's earlier cases, oldest first. Voided cases are left out. The list is never
 	// modified.
 	EarlierCases []EarlierCase
-	// OriginalDues holds the application's original due dates, which apply to the new case too. The list is never
-	// modified.
+	// OriginalDues holds, for each timer, the earliest due date that the application was ever given. These dates apply
+	// to the new case too. The list is never modified.
 	OriginalDues []OriginalDue
 
-	// Stated is a time of receipt that the new case treats as if an officer had stated it. If both cases run the same
-	// procedure, it is the time that an officer stated for the voided case, if any. Otherwise the new case cannot
-	// inherit the timers, and Stated equals ReceivedAt. Stated and Timers are set only if ReceivedAt is set.
+	// Stated is the time to which the new case's receipt is backdated. If the voided case ran the same procedure, it is
+	// the time that an officer stated for that case, if any. Otherwise it equals ReceivedAt, because the timers cannot
+	// be inherited. Stated and Timers are set only if ReceivedAt is set.
 	Stated time.Time
 	// Timers holds the timers of a voided case of the same procedure. The timers that voiding stopped are active again,
 	// and no longer paused. The list is never modified.
@@ -70,8 +70,8 @@ type Predecessor struct {
 	// that was still in progress is left out, so that the new case can repeat it. Stops is set only with Timers, and is
 	// never modified.
 	Stops []Tally
-	// Visits lists the voided case's stays in its steps, whose time counts against the new case's time budgets. It is
-	// set only with Timers, and is never modified.
+	// Visits lists the time that the voided case spent in its steps, which counts against the new case's limits for
+	// those steps. It is set only with Timers, and is never modified.
 	Visits []sla.StateVisit
 	// District is the district of the voided case. It is set whenever ReceivedAt is set.
 	District string

@@ -17,10 +17,12 @@ type DeadlineEvent struct {
 	Due time.Time
 	// WarningIndex is the index of the warning in the list that the procedure declares.
 	WarningIndex int
-	// Class is set in Expired and Warned entries, and Reason is set in NotTaken entries.
+	// Class says what an Expired or Warned entry means, for example that the office is late or only that a wait is
+	// over. Reason is set in a NotTaken entry, and says why an automatic transition could not be made.
 	Class  DeadlineClass
 	Reason NotTakenReason
-	// Retracts is set in a Retracted entry. It is the sequence number of the entry that no longer applies.
+	// Retracts is set in a Retracted entry. It is the sequence number of the expiry, warning or missed target that no
+	// longer applies.
 	Retracts int64
 }
 

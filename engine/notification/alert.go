@@ -54,7 +54,8 @@ func (nf *notifier) alertItems(ctx context.Context, district, key string, a aler
 // storeAlert queues a security alert for an officer. The key identifies the alert within the district. It does nothing
 // if the officer cannot be reached by e-mail or by a gateway such as SMS.
 //
-// It also deletes the time of the district's next round of sending from nf.rounds, which makes that round due at once.
+// A background job sends the alert. The map nf.rounds holds the time of that job's next run for each district, and
+// storeAlert deletes the district's time to make the run due at once.
 func (nf *notifier) storeAlert(ctx context.Context, district, key string, a alert) error {
 	items, err := nf.alertItems(ctx, district, key, a)
 	if err != nil {
@@ -141,13 +142,13 @@ func (nf *notifier) alertsOfLoginChanges(
 	return alerts, nil
 }
 
-// alertOfErasure warns a serving officer before their personal data is erased. It sends the officer's queued security
-// alerts at once, followed by a new alert about the erasure. They cannot wait in the queue, because a queued alert
-// contains the address that is being erased. The by parameter identifies who requests the erasure.
+// alertOfErasure warns a current member of staff before their personal data is erased. The by parameter identifies who
+// requests the erasure. The officer may also have queued security alerts, such as a warning that their login has
+// changed. Those contain the address that is being erased, so they are sent first.
 //
-// If an alert cannot be sent now, alertOfErasure returns an error, which prevents the erasure. Otherwise an
-// administrator could take over a login, and then erase the warning about it. The server's operator may erase the data
-// regardless, because they can write to the database anyway, and erasure must remain possible while sending is down.
+// If an alert cannot be sent now, alertOfErasure returns an error, which prevents the erasure. This keeps an
+// administrator from taking over a login and then erasing the warning about it. The server's operator is exempt, so
+// that erasure remains possible while sending is down. The operator can write to the database anyway.
 func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by string) error {
 	sending := &round{notifier: nf, districtID: district}
 	ctx, err := sending.begin(ctx)
@@ -159,8 +160,7 @@ func (nf *notifier) alertOfErasure(ctx context.Context, district, officer, by st
 		return nil
 	}
 
-	// A trial tests a draft configuration in a temporary store, so nobody needs a warning. A trial can never send
-	// messages, which would count as a failure below.
+	// A trial only tests a draft configuration in a temporary store. It sends no messages, and nobody needs a warning.
 	if nf.Node.Epochs.IsTrial() {
 		return nil
 	}

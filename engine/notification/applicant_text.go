@@ -77,8 +77,8 @@ func (a *applicant) summary(p *i18n.Printer) string {
 	case topic == view.TopicSupplement:
 		return a.need(p) + p.Tr(" by ") + a.DueInWords(a.status.Due)
 
-	// TopicNewDate implies that Promised is not nil. PromisedBefore is nil if there is no different date on a receipt
-	// to replace.
+	// Promised is the result's current due date, and is always set for this topic. PromisedBefore is the date on the
+	// applicant's receipt, and is set only if that date differs.
 	case topic == view.TopicNewDate && a.progress.PromisedBefore == nil:
 		return p.Tr("has a due date for its result: ") + a.DueInWords(*a.progress.Promised)
 	case topic == view.TopicNewDate:

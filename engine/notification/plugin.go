@@ -23,9 +23,12 @@ type Plugin struct{ config Config }
 // New returns a plugin with the given configuration.
 func New(config Config) *Plugin { return &Plugin{config} }
 
-// Attach implements [engine.Plugin]. If the plugin has a [Sender], Attach registers two subscriptions in the store, for
-// notifications to applicants and to officers. It returns an error if the store fails, or if the engine already has a
-// notification plugin with a Sender.
+// Attach implements [engine.Plugin]. It lets the engine show whether a case's applicant has been notified.
+//
+// If the plugin has a [Sender], Attach also sets up the sending. It adds a background job, hooks that raise security
+// alerts, and two stored subscriptions to journal entries: one for applicants and one for officers.
+//
+// It returns an error if the store fails, or if the engine already has a notification plugin with a Sender.
 func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 	nf := &notifier{Engine: core.Unwrap(e), public: e, plugin: p.config}
 	senders := plugin.Senders{HasMail: p.config.Mail != nil, HasGateway: p.config.Gateway != nil}
@@ -53,8 +56,8 @@ func (p *Plugin) Attach(ctx context.Context, e *engine.Engine) error {
 		Wake:               func(district string) { nf.rounds.Delete(district) },
 	})
 
-	// Set IgnoresTimers so that a virtual clock need not stop at each timer. A notification describes the case at the
-	// time of sending, so it does not matter when the handler sees a timer's entry.
+	// A notification describes the case at the time of sending, so the handlers need not run at the moment when a timer
+	// fires. IgnoresTimers says so, which lets a simulated clock advance without stopping at each timer.
 	applicants := &subscription.Subscription{
 		Name:          applicantSubscription,
 		WantsEpochs:   true,
@@ -127,16 +130,16 @@ type Sender interface {
 
 // notifier is the notification plugin as attached to one engine. It notifies applicants and officers in different ways:
 //
-//   - After each entry, a subscription compares the [status] of the case with what its applicant was last told, and
-//     sends any news.
-//   - A second subscription stores a [pendingNotification] for each entry that may concern an officer. A [round] later
-//     examines the district, and sends each officer the items that still apply.
+//   - For applicants, a subscription handles each new journal entry. It compares the case's [status] with what the
+//     applicant was last told, and sends any news.
+//   - For officers, a second subscription only stores a [pendingNotification]. A background job later sends each
+//     officer the news that still applies. The embedded schedule says when that job is due for each district.
 //
 // Messages are composed at the time of sending, not queued. They therefore cannot become outdated while they wait for
 // office hours or a mail server, and no address has to be copied. Only a security [alert] is stored with its address.
 type notifier struct {
 	*core.Engine
 	public *engine.Engine // for queries that run with an officer's rights
-	plugin Config         // the plugin's configuration; Config is the engine's
+	plugin Config         // the plugin's own configuration, as opposed to Engine.Config
 	schedule
 }

@@ -13,12 +13,13 @@ import (
 	"github.com/motcua/motcua/engine/internal/node/directory"
 )
 
-// schedule tracks when each district needs its next [round] of notifications, and limits how much is sent concurrently.
-// It is kept only in memory, because losing it merely makes the next rounds run earlier.
+// schedule tracks when each district needs its next [round], which is one background pass that sends its officers'
+// notifications. It also limits how much is sent concurrently. It is kept only in memory, because losing it merely
+// makes the next rounds run earlier.
 type schedule struct {
 	rounds    sync.Map // district → *time.Time of its next round; due now if absent
-	quietAt   sync.Map // district → time.Time at which its round was last skipped
-	failedAt  sync.Map // officerKey → failures
+	quietAt   sync.Map // district → time.Time when it was last skipped for having nothing to send
+	failedAt  sync.Map // officerKey → failures, the times of the officer's failed notifications
 	workSlots sync.Map // district → chan struct{}; allows one message to an applicant at a time
 
 	roundSlots chan struct{} // a semaphore with maxRounds slots
@@ -46,7 +47,8 @@ func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 		return false, errmap.Wrap(err)
 	}
 
-	// Schedule the next regular round before starting, so that a concurrent call of this job skips these districts.
+	// nf.rounds holds the time of each district's next round. Advance that time before starting, so that a concurrent
+	// call of this job skips these districts.
 	regular := new(now.Add(roundInterval))
 	due := slices.DeleteFunc(names, func(district string) bool {
 		next, ok := nf.rounds.Load(district)
@@ -60,7 +62,8 @@ func (nf *notifier) runRounds(ctx context.Context) (again bool, err error) {
 	var rounds sync.WaitGroup
 	failures := make([]error, len(due))
 	for i, district := range due {
-		// Record the skipped round, so that a later round today does not send the morning notification. See wasQuiet.
+		// Skip a district that has nothing to send. Note the time, so that its officers do not get their morning digest
+		// later in the day; see wasQuiet.
 		if quiet[district] {
 			nf.quietAt.Store(district, now)
 			continue

@@ -59,8 +59,9 @@ func statusOf(d *presenter.Case, progress *presenter.Progress) status {
 		return status{Topic: view.TopicResult, Seq: lastDecision(d)}
 	}
 
-	// The waiting case may be a child of d. Only an explicit request to the applicant has its own topic. During any
-	// other wait, the case counts as ready or in progress.
+	// Check whether the applicant has been asked for something, by this case or by one of its child cases. The request
+	// variable is the number of the journal entry that asked, or 0. Without a request, the case counts as ready or in
+	// progress, even if it is waiting.
 	waiting := d.FirstWaiting()
 	request := awaitedRequest(waiting)
 	if request == 0 && progress.IsReady {
@@ -88,11 +89,12 @@ func lastDecision(d *presenter.Case) int64 {
 	return 0
 }
 
-// awaitedRequest finds the journal entry that asked the applicant to act, and returns its sequence number. The entry
-// may have asked for documents, a fee or a response to a notice. A notice counts only while the case is undecided.
+// awaitedRequest returns the sequence number of the journal entry that asked the applicant for what the case is now
+// waiting for. That can be documents, a fee or a response to a legal notice. A notice counts as a request only while
+// the case is undecided.
 //
-// The result is 0 if the case is not waiting for the applicant, if nothing was requested, or if the requested documents
-// have arrived.
+// The result is 0 if the case is not waiting for the applicant, or if the requested documents have arrived. It is also
+// 0 if the case entered its current state without any request, as when a result awaits collection.
 func awaitedRequest(d *presenter.Case) int64 {
 	if d.File.Wait != procedure.WaitsForApplicant || d.File.Supplied {
 		return 0
@@ -120,10 +122,11 @@ func asksForDocuments(e *journal.Entry) bool {
 // applicant.
 func (s status) isInProgress() bool { return s.Topic == view.TopicStatus && s.Ending == "" }
 
-// follows reports whether the applicant already knows everything in s, so that no message is needed. The first argument
-// is the status that the applicant was last told.
+// follows reports whether an applicant already knows everything in s, the current status of their case, so that no
+// message is needed. The first argument is the status that the applicant was last told.
 //
-// For example, an applicant who was told that the result is ready need not be told that they have collected it.
+// That is so if both statuses report the same request or decision, with no new date or ending. Collecting the result is
+// not a new ending, because the applicant knows of it.
 func (s status) follows(notified status, d *presenter.Case, progress *presenter.Progress) bool {
 	hasNoNewDate := s.Due.Equal(notified.Due) || s.Due.IsZero()
 	if s.isInProgress() && notified.isInProgress() { // a new date is news only if the applicant can rely on it
@@ -149,14 +152,16 @@ func (s status) isNotWorthTelling(d *presenter.Case) bool {
 }
 
 // isCollected reports whether a case ended because the applicant collected its result. It returns false if the case
-// ended at the moment of its decision, without waiting for collection. The receiver must be the case's current status.
+// ended at the moment of its decision, without waiting for collection. The receiver must be the current status of case
+// d.
 func (s status) isCollected(d *presenter.Case) bool {
 	switch d.File.Outcome {
 	case procedure.Lapsed, procedure.Cancelled, procedure.Withdrawn:
 		return false
 	}
 
-	// If the entry that decided the case did not also end it, the result was waiting for collection in between.
+	// s.Seq is the number of the journal entry that decided the case. If that entry did not also end the case, the
+	// result then waited for collection.
 	return s.Ending != "" && s.Seq > 0 && d.History.Entries[s.Seq-1].Outcome == ""
 }
 
@@ -197,8 +202,11 @@ type difference struct {
 	replaces view.Topic
 }
 
-// differenceTo decides which message would bring an applicant up to date. It compares what the applicant was last told
-// with the current status of their case. It returns the zero value if no message is needed.
+// differenceTo decides which message would bring an applicant up to date. It compares i, the record of the last
+// message, with the current status of the case. It returns the zero value if no message is needed.
+//
+// The result gives the message's topic. If the message must also correct an earlier one, the result's replaces field is
+// set.
 //
 // If the applicant's contact details have changed, the case's personal data must be loaded, so that the old and new
 // addresses can be compared.
@@ -225,9 +233,9 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 			return difference{}
 		}
 
-		// Send any request, result or ending. Merely being in progress is news in only two situations. If the address
-		// was corrected, the applicant may have missed a message. If this case replaces a voided case, the applicant
-		// may know only the old case number.
+		// Send a message if the applicant must supply something, the result is ready or the case has ended. A case that
+		// is merely in progress is news in only two situations. If the address was corrected, the applicant may have
+		// missed a message. If this case replaces a voided case, the applicant may know only the old case number.
 		isReplacement := !presented.File.Predecessor.ReceivedAt.IsZero()
 		isNewAddress := i.Topic != ""
 		if isNewAddress || !current.isInProgress() || isReplacement {
@@ -243,12 +251,12 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 		notified = onReceipt
 	}
 
-	// Work out whether an earlier message about the result is still true. That is so if the entry that it reported
-	// (notified.Seq) is still the case's latest decision.
+	// An earlier message about the result is still true if the journal entry that it reported (notified.Seq) is still
+	// the case's latest decision.
 	//
-	// Comparing notified.Seq with current.Seq is not enough. While the applicant is being asked for something, such as
-	// a fee, current.Seq refers to that request and not to the decision. If a child case made the request (current.Part
-	// is set), the number refers to the child's journal, and may match by chance.
+	// Usually current.Seq is that decision. But while the applicant is being asked for something, such as a fee,
+	// current.Seq is the request, so look the decision up. If current.Part is set, current.Seq belongs to a child
+	// case's journal, and may match by chance.
 	isSameEntry := notified.Seq == current.Seq && current.Part == ""
 	isStillReady := progress.IsReady && notified.Seq == lastDecision(presented)
 	isSameResult := notified.Ending == "" && (isSameEntry || isStillReady)
@@ -256,8 +264,8 @@ func (i *informed) differenceTo(current status, presented *presenter.Case, progr
 	case current.follows(notified, presented, progress):
 		return difference{}
 	case notified.Topic == view.TopicResult && isSameResult:
-		// Withdraw nothing, because the earlier message was true. For example, the result was never collected, or a fee
-		// is now due.
+		// The earlier message about the result needs no correction. Send only the news, for example that a fee is now
+		// due.
 	case notified.Topic == view.TopicResult: // the announced result or ending is no longer true
 		owed.replaces = view.TopicResult
 	case notified.Ending != "": // the applicant was told that the case was voided or transferred

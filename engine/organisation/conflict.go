@@ -27,9 +27,9 @@ func Conflicts(base, edited, current *File) []i18n.Text {
 // differs, such as "the unit «desk»". The descriptions match those from [Conflicts], so that the two lists can be
 // compared.
 //
-// Differences looks only at values that can conflict in a merge. It therefore ignores sets, such as the units that
-// perform a role, which can always be merged. If the first file omits a procedure's version, the version counts as
-// unchanged.
+// It looks only at values that can conflict in a merge. For example, it ignores the list of units that perform a role,
+// because two edits of that list can always be combined. If the first file omits a procedure's version, the version
+// counts as unchanged.
 func Differences(file, current *File) []i18n.Text {
 	return differing(file.parts(current), current.parts(nil), func(part, any, any) bool { return true })
 }

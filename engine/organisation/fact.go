@@ -40,9 +40,9 @@ type Fact struct {
 	Body string
 }
 
-// Facts splits a district's configuration into independent facts, sorted by kind and key. Comparing two such lists with
-// [Diff] gives the changes to record in the district's configuration log. The calendar is not included, because it is
-// stored separately.
+// Facts splits a district's configuration into facts: pieces that can change independently, such as one unit or one
+// period of leave. They are sorted by kind and key. Comparing two such lists with [Diff] gives the changes to record in
+// the district's configuration log. The calendar is not included, because it is stored separately.
 //
 // The file must have passed [File.Check].
 func (f *File) Facts() []Fact {
@@ -77,7 +77,8 @@ func (f *File) Facts() []Fact {
 	if f.ApplyOnline {
 		add(ApplyOnlineFact, "", true)
 	}
-	// Sort and deduplicate the classes. They are a set, so a different order must not look like a change.
+	// Classes are labels of the district, such as "remote". Sort and deduplicate them, so that a different order does
+	// not look like a change.
 	if len(f.Classes) > 0 {
 		add(ClassesFact, "", slices.Compact(slices.Sorted(slices.Values(f.Classes))))
 	}

@@ -89,14 +89,12 @@ func (c *compiler) checkReturnedLimit(field *Field) {
 	}
 }
 
-// inDescendant follows a field into the procedure's child cases, their children and so on. It reports whether the test
-// function returns true for any field that it reaches.
+// inDescendant helps to find out whether an applicant could influence a time limit through a child case. Parents and
+// children copy field values to each other. inDescendant follows the copies of one field through all levels of child
+// cases, and reports whether the test function returns true for any of them.
 //
-// Parents and children copy values to each other. The link function chooses the direction to follow: given a parent's
-// field, it returns the corresponding fields of the child.
-//
-// The search looks for unintended influence by applicants. It therefore stops at a field marked "by: applicant", where
-// that influence is intended.
+// The link function chooses which copies to follow: given a parent's field, it returns the corresponding fields of the
+// child. The search stops at a field marked "by: applicant", where the applicant's influence is intended.
 func (c *compiler) inDescendant(
 	field string, link func(*Child, string) []string, test func(*Machine, string) bool,
 ) bool {
@@ -112,8 +110,8 @@ func (c *compiler) inDescendant(
 				}
 				seen[key] = true
 
-				// The part variable is the child's compiled procedure. It is nil if that procedure is unknown or has no
-				// opening transition. part.Field returns nil if name is a document, or is not declared in the child.
+				// Compile the child's procedure. Skip this name if the procedure is unknown or cannot be opened, or if
+				// the name is not one of its fields.
 				part := c.buildOther(child.Procedure)
 				isFollowed := part != nil && part.Field(name) != nil && part.Field(name).By != ByApplicant
 				if isFollowed && (test(part, name) || search(part, name)) {
@@ -187,8 +185,8 @@ func (m *Machine) asksApplicantFor(field string) bool {
 // date. It covers the limits of timers, states, steps at other offices, child cases, automatic transitions and
 // suspensions.
 //
-// Indirect effects do not count. For example, the field [Place] decides which district classes, such as "remote", apply
-// to a case.
+// Only direct reads count. For example, a limit for remote districts does not count as reading the [Place] field,
+// although that field selects the district.
 func (m *Machine) limitReads(field string) bool {
 	if slices.ContainsFunc(m.Timers, func(timer *Timer) bool { return timer.Within.reads(field) }) {
 		return true

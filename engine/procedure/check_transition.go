@@ -313,8 +313,8 @@ type slipContent struct {
 }
 
 // slipContentOf works out which details a transition can print on a slip (a form for the applicant), given the
-// transition's inputs. It looks for grounds, a list of missing documents and a single date. Optional inputs do not
-// count, because they may be left empty.
+// transition's inputs. It looks for grounds (a reason or a document), a list of missing documents, and exactly one
+// date. Optional inputs do not count, because they may be left empty.
 func (c *compiler) slipContentOf(needs []Need) slipContent {
 	var content slipContent
 	requiredDates := 0
@@ -336,7 +336,8 @@ func (c *compiler) slipContentOf(needs []Need) slipContent {
 		}
 	}
 
-	// An additional, optional date would make it ambiguous which date is promised.
+	// An apology for a delay prints this date as the new due date. A second date, even an optional one, would make that
+	// ambiguous.
 	content.hasOneDate = requiredDates == 1 && !hasOptionalDate
 	return content
 }

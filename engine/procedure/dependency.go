@@ -88,8 +88,9 @@ func (m *Machine) DependencyCycles(lookup func(name string) *Machine) []Dependen
 	}
 }
 
-// supplier is a node in the graph that [Machine.DependencyCycles] searches. It represents one procedure, whose result
-// other procedures may require as a document.
+// supplier is one procedure in the search for procedures that require each other's results; see
+// [Machine.DependencyCycles]. It "supplies" its result to other procedures as a document. The graph field holds the
+// procedure's own states and transitions.
 type supplier struct {
 	machine *Machine
 	graph   *graph
@@ -100,7 +101,7 @@ type supplier struct {
 	// blockers lists, sorted, the unobtainable documents that prevent a case from reaching its result.
 	blockers     []string
 	obtainable   bool   // whether an applicant who starts with no documents can get the result
-	dependencies []bool // cached result of dependenciesOf
+	dependencies []bool // by supplier index, whether this one waits for that one's result; cached
 }
 
 type suppliers []*supplier
@@ -215,9 +216,9 @@ func (s *supplier) findBlockers() []string {
 		}
 	}
 
-	// The frontier holds the openings and the edges that leave the reached states. Such an edge matters only if it
-	// leads to Done without returning to a reached state. Any other edge is a detour or a dead end, so its documents
-	// block nothing.
+	// The case cannot succeed, so find where it is stopped. The frontier holds the edges that it can attempt: those
+	// that open a case, and those that leave a reached state. An edge's missing documents are blockers only if the edge
+	// leads on to Done through states that were not reached.
 	leadsToResult := s.graph.reachBack(results, func(e edge) bool { return !reached[e.from] })
 	frontier := slices.Clone(s.graph.openings)
 	for i, edges := range s.graph.out {
@@ -277,13 +278,12 @@ func (all suppliers) isDeadlocked(s *supplier) bool {
 	return true
 }
 
-// shortestCycle describes, for a warning, how a procedure depends on its own result. The cycle starts with doc, a
-// document that the procedure requires.
+// shortestCycle describes, for a warning, how procedure s depends on its own result. The cycle starts with doc, a
+// document that s requires and that an applicant cannot obtain. The caller must know that such a cycle exists; see
+// isDeadlocked.
 //
 // The path result has a form such as "alley (land_plan) → land-use (alley_plan) → alley". Each procedure is followed by
 // the document that it requires from the next. The titles result is the same text with display titles instead of names.
-//
-// The cycle must exist: s must be deadlocked, and doc must be in s.blockers.
 func (s *supplier) shortestCycle(doc string) (path string, titles i18n.Text) {
 	last := s.searchCycle(doc)
 

@@ -177,6 +177,9 @@ var bilingualArgs = map[string]map[int]bool{
 
 // Text returns the diagnostic's message, which states the problem and how to fix it. The message includes the Hint, but
 // not the Code or the Path. An unknown Code has an empty message.
+//
+// C35 warns that a procedure's steps take longer than a timer allows. With only one argument, it means instead that
+// there were too many paths to check.
 func (f Diagnostic) Text() i18n.Text {
 	message, ok := messages[f.Code+" "+f.Cause]
 	if !ok {

@@ -14,8 +14,10 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// guardCheck validates the syntax tree of a guard (a condition written in CEL) before CEL checks its types. It reports
-// mistakes that CEL would accept, or would explain less clearly:
+// guardCheck validates the syntax tree of a guard (a condition written in CEL) before CEL checks its types. It records
+// errors at path, the guard's location in the procedure file, and sets faulty if there are any. It reports mistakes
+// that CEL would accept, or would explain less clearly:
+//
 //   - features of CEL that guards may not use (C18)
 //   - nested loops, such as all() inside exists() (C19)
 //   - reads of personal data (C20)

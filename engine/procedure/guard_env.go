@@ -49,7 +49,7 @@ type guardEnv struct {
 	env      *cel.Env // nil until the first guard is compiled, because many procedures have none
 	def      *Definition
 	compiled map[string]*Guard    // keyed by source, so that identical guards are compiled once
-	titles   map[string]i18n.Text // see guardTitles
+	titles   map[string]i18n.Text // display titles, keyed by CEL name such as "data.floors"
 }
 
 func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {

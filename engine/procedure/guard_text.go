@@ -218,8 +218,8 @@ func isPresenceTest(e, next ast.Expr) bool {
 // fact describes a simple condition in plain words, or describes its negation if affirm is false. For example,
 // has(data.area) becomes "“Area” is given" or "“Area” is not given".
 //
-// The CEL expression e may be a boolean field, a has() test, a timer's flag, or a count of state visits or events. A
-// count is described as having happened or not. For anything else, fact sets d.failed.
+// The CEL expression e may be a boolean field, a has() test, a test of whether a timer has run out, or a count of state
+// visits or events. A count is described as having happened or not. For anything else, fact sets d.failed.
 func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	// There is no phrase for a negated compound condition, such as !(a && b).
 	if e.Kind() != ast.SelectKind {
@@ -242,8 +242,7 @@ func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 
 	switch {
 	case !hasTitle || !hasFormats:
-		// A property of a child case, as in has(children.NAME.outcome), has no title. The test of hasFormats is only a
-		// safeguard.
+		// There is no phrase for e. An example is has(children.NAME.outcome).
 		return d.fail()
 	case !affirm:
 		return i18n.T(formats[1], title)

@@ -184,15 +184,14 @@ func (f *pathFinder) linksFrom(state *State) []Link {
 	return links
 }
 
-// linksOf returns a [Link] for each branch of the transition that has a destination. The most usual branch comes first,
-// so that process maps show it as part of the normal route.
+// linksOf returns a [Link] for each branch of the transition that has a destination. Process maps show the first link
+// as the normal route, so the default branch (the one without a condition) is moved to the front.
 //
-// The most usual branch is assumed to be the default, which has no condition. The exception is a transition that only
-// chooses between final states. Its default tends to be a lesser result, such as a partial grant, so its branches keep
-// their order.
+// If the transition can only end the case, the branches keep their order. The default is then often not the normal
+// ending, but a partial grant, for example.
 func linksOf(m *Machine, transition *Transition) []Link {
-	// NextOpenState returns nil if a transition can only end the case. It also returns nil for a reissue, which sends
-	// an incorrect result back to be redone, so exclude that event.
+	// A nil NextOpenState means that the transition can only end the case. ReissueEvent is the exception: it always
+	// gives nil, although it sends the case back.
 	choosesEnding := m.NextOpenState(transition) == nil && transition.Event != ReissueEvent
 
 	var links []Link

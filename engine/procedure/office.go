@@ -167,8 +167,8 @@ func (c *compiler) buildOffice(path string, def *StateDef, state *State) {
 	}
 
 	answers := mapSlice(transitions, func(transition *TransitionDef) string { return transition.Event })
-	// Keep the first event in place, because completing the last step chooses it. Sort the others, because their order
-	// in the file must not matter.
+	// answers[0] is the office's normal answer, which it gives by completing its last step, so it must stay first. Sort
+	// the rest, so that their order in the file does not matter.
 	slices.Sort(answers[1:])
 
 	state.Opens = append(state.Opens, Child{
@@ -225,9 +225,9 @@ func (d *Definition) deriveSteps(state *StateDef) *Definition {
 		run.steps = []OfficeStepDef{{Name: onward, Title: d.eventTitle(onward), Duty: state.Duty}}
 	}
 
-	// The generated procedure needs a time limit, although the parent case chooses the real one when it sends the
-	// request. List the candidates for this placeholder: first the state's own limit, then the parent's deadlines.
-	// nominalLimit uses the first that states a duration.
+	// The parent case chooses the time limit when it sends the request, but the generated procedure must still declare
+	// one. nominalLimit takes that stand-in from the first of these budgets that states a duration: the state's own,
+	// and then those of the parent's timers.
 	budgets := []BudgetDef{state.Within}
 	for _, timer := range sortedByName(d.deadlines(), func(k TimerDef) string { return k.Name }) {
 		budgets = append(budgets, timer.Within)
@@ -310,8 +310,8 @@ type stepRun struct {
 // state generates the state for step i of a request, which is a child case at another office. The state always has a
 // transition that completes the step.
 //
-// Until the office has made its decision, the state also has transitions for exceptions. The office can end the request
-// early, for example with a refusal, and a reviewer can send the work back.
+// One step may be marked as the deciding step. Up to and including that step, a reviewer can also send the work back,
+// and the office can end the request early, for example with a refusal.
 func (r *stepRun) state(i int) StateDef {
 	step := r.steps[i]
 	state := StateDef{
@@ -383,8 +383,8 @@ func (r *stepRun) share(i int) BudgetDef {
 			sum += step.minutes(column)
 		}
 
-		// Three calendar minutes count as one working minute, so a very short limit can round down to 0. A share of 0
-		// is invalid, so give such a step the request's remaining time instead.
+		// A limit of one or two calendar minutes rounds down to 0 working minutes. A share of 0 is invalid, so give
+		// such a step the request's remaining time instead.
 		share := sla.Limit{IsRest: true}
 		if minutes := r.steps[i].minutes(column); minutes > 0 {
 			share = sla.Limit{Limit: calendar.Limit{N: minutes, Unit: calendar.WorkingMinute}, Of: sum}
@@ -394,11 +394,12 @@ func (r *stepRun) share(i int) BudgetDef {
 	return shares
 }
 
-// conditionsOf returns the conditions that choose between alternative time limits, such as a longer limit for remote
-// districts. The steps are work that a case asks another office to do. The result has the text of each alternative's
-// condition, and ends with "" for the default.
+// conditionsOf returns the conditions that choose the time limits of another office's steps. For example, a step may
+// allow 5 days in a remote district and 3 days otherwise. The result is then the text of the condition for "remote",
+// followed by "" for the default.
 //
-// All steps with alternatives must use the same conditions (see checkStepLimits), so only the first such step is read.
+// All steps with several limits must use the same conditions (see checkStepLimits), so only the first such step is
+// read.
 func conditionsOf(steps []OfficeStepDef) []string {
 	for _, step := range steps {
 		if len(step.Within.Limits) > 1 {
@@ -441,11 +442,12 @@ func ForwardTitle(step i18n.Text, i int) i18n.Text {
 	return step
 }
 
-// forward generates the transition that completes step i of a request, which is a child case at another office. The
-// transition normally leads to the next step.
+// forward generates the transition that completes step i of the work that another office does for a case. The
+// transition leads to the next step, if there is one. Its event is named after the step, with "_done" added if that
+// name is taken.
 //
-// Completing the last step ends the request, and makes the parent case take the transition r.answers[0]. The last step
-// therefore also asks for that transition's inputs, unless an earlier step has collected them.
+// Completing the last step gives the office's normal answer, r.answers[0], which is a transition of the waiting case.
+// The last step therefore also asks for the inputs of that transition, unless an earlier step has collected them.
 func (r *stepRun) forward(i int) TransitionDef {
 	step := r.steps[i]
 	transition := TransitionDef{
@@ -482,10 +484,10 @@ func (r *stepRun) isCollectedEarlier(need Need) bool {
 }
 
 // sendBack generates the transition that lets a reviewer in another office return a draft for correction. The
-// transition leads from step i to the nearest earlier step that belongs to an ordinary officer (RankOfficer).
+// transition leads from the office's step i to the nearest earlier step of an ordinary officer (RankOfficer).
 //
-// The result has at most one element. It is nil if there is no such earlier step, or if step i is not a review. Only
-// steps that belong to a head or a signer are reviews.
+// The result has at most one element. It is nil if there is no such earlier step, or if step i does not belong to a
+// reviewer (a head or a signer).
 //
 //i18n:keep stored
 func (r *stepRun) sendBack(i int) []TransitionDef {
@@ -493,8 +495,8 @@ func (r *stepRun) sendBack(i int) []TransitionDef {
 		return nil
 	}
 
-	// The request's other events are named after its steps and answers, so choose a name that clashes with none of
-	// them.
+	// The event needs an unused name. Each step has an event of its own name, and so does each answer that ends the
+	// office's work early (r.answers[1:]).
 	isTaken := func(event string) bool {
 		return slices.ContainsFunc(r.answers[1:], func(answer *TransitionDef) bool { return answer.Event == event }) ||
 			slices.ContainsFunc(r.steps, func(step OfficeStepDef) bool { return step.Name == event })

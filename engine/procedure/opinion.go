@@ -212,11 +212,11 @@ func (c *compiler) checkOpinion(path string, child *ChildDef) {
 	}
 }
 
-// isSameRequest reports whether two declarations ask for the same opinion: from the same office, on the same terms and
-// with the same data. Their When conditions may differ.
+// isSameRequest reports whether two declarations of a child case ask the same office for its opinion, with the same
+// time limits, the same rule for a missing answer, and the same data. Their When conditions may differ.
 //
-// Several states may ask for an opinion under one name. They share one generated procedure, so their declarations must
-// match.
+// Several states may declare an opinion under one name. The compiler generates only one procedure per name, so those
+// declarations must match.
 func (o *ChildDef) isSameRequest(other *ChildDef) bool {
 	isSameLimit := func(a, b LimitDef) bool {
 		return a.When == b.When && normaliseLimit(a.Limit) == normaliseLimit(b.Limit)

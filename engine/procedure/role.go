@@ -48,11 +48,11 @@ func isRankOfBody(name string) bool {
 
 // MayBeUnbound reports whether a district can run the procedure without assigning (binding) the role to a unit.
 //
-// Most roles need a unit. The exception is a role that only stands for an outside office, or for the staff of such an
-// office. If the role has no unit, the district's front desk records the office's answers instead.
+// Most roles need a unit. The exception is a role that only stands for an outside office or its staff, when the
+// procedure asks that office for an opinion or for some steps of work. If the role has no unit, the district's front
+// desk records the office's answers instead.
 //
-// The front desk can do that only for opinions and for steps that this procedure declares. A role that receives a case
-// of another procedure therefore always needs a unit.
+// A role that receives a child case of a separate procedure always needs a unit.
 func (d *Definition) MayBeUnbound(role string) bool {
 	// A role that performs transitions, opens cases or is assigned cases works in the district itself, so it needs a
 	// unit.
@@ -95,11 +95,11 @@ func (m *Machine) MayBeUnbound(role string) bool { return m.mayBeUnbound[role] }
 // out some steps. It returns false for an undeclared role.
 func (m *Machine) IsOffice(role string) bool { return m.isOffice[role] }
 
-// HomeRoles returns the roles that a sample district for this procedure should assign to its own units. It is used to
-// generate districts for tests and starter files.
+// HomeRoles returns the roles that a sample district should assign to its own units in order to run this procedure. It
+// is used to generate districts for tests and starter files.
 //
-// In some states, an outside office does the work. The role that stands for such an office is left out if it needs no
-// unit; see [Definition.MayBeUnbound]. The district's front desk then records the office's answers.
+// It leaves out a role that only stands for an outside office doing the work of a state. The district's front desk can
+// record the answers of such an office; see [Definition.MayBeUnbound].
 func (d *Definition) HomeRoles() []Named {
 	return slices.DeleteFunc(slices.Clone(d.Roles), func(role Named) bool {
 		hasState := slices.ContainsFunc(d.States, func(s StateDef) bool { return s.At == role.Name })

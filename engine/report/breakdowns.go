@@ -77,8 +77,8 @@ func (o *overview) sumPeriod() *periodSums {
 		}
 
 		for key, amounts := range lines {
-			// [attribution.Figure] describes the three kinds of line: for a party, for a step as a whole, and for whole
-			// cases. The last kind is not needed here.
+			// Each line of the statistics covers one party's time in a step, a whole step, or whole cases. The last
+			// kind has neither a party nor a step, and is not needed here.
 			switch {
 			case key.Party != nobody:
 				sums.addParty(district, key, amounts)

@@ -56,8 +56,9 @@ type visitID struct {
 
 // workedVisit records which officers worked on one visit (a stay of a case in a state).
 type workedVisit struct {
-	// A voided case and its replacement both list the same visit. To let isNewerThan choose between the copies, opened
-	// and visits hold the opening time and the number of visits of the case that this copy came from.
+	// opened and visits are the opening time and the number of visits of the case in which this visit was found. A case
+	// that was cancelled as a mistake shares its visits with the case that replaces it. These fields identify the newer
+	// of the two cases.
 	opened time.Time
 	visits int
 	// parts has an element for each officer who worked on the visit. own describes the work of the officer whose work
@@ -130,7 +131,7 @@ func (w *CompletedWork) finishWith(c *presenter.Case, entry *journal.Entry, titl
 
 	w.For = orNull(entry.For)
 	w.ForName = c.NameAt(entry.For, entry.At)
-	// "applicant" is a keyword rather than an officer's id, so NameAt has no name for it
+	// entry.For says on whose behalf the officer acted. NameAt knows only officers, so label the applicant separately.
 	if entry.For == journal.Applicant {
 		w.ForName = procedure.Keyword(entry.For).In(c.Lang)
 	}
@@ -165,10 +166,9 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 	work.Held = part.Held.Seconds()
 	work.Overrun = part.Overrun.Seconds()
 
-	// Report a time budget only if one applied to the officer. visit.Row holds the step's budget and the time used
-	// against it. Row is nil if the case only waited during the visit, or already had its result.
-	//
-	// Skip a wait for an outside body, because its budget binds that body and not the officer.
+	// visit.Row compares the time used in the step with the time allowed. It is nil if the case only waited during the
+	// visit, or already had its result. Omit the time allowed for a wait for an outside body, because that limit binds
+	// the body and not the officer.
 	if row := visit.Row; row != nil && row.HasBudget && row.Spans[0].Wait == "" {
 		work.Allowed = new(row.Allowed.Seconds())
 		work.StepOverrun = row.Overrun.Seconds()
@@ -176,8 +176,8 @@ func describeVisit(c *presenter.Case, index int, part *presenter.OfficerPart) *d
 		work.DueIsProvisional = timetext.IsProvisional(c.Calendar(), visit.Due)
 	}
 
-	// Find when the officer first held the case in this visit. A unit head may since have charged that time to somebody
-	// else, so use Unruled, which ignores such rulings.
+	// Find when the officer first held the case in this visit. Span.Party may name somebody else, because a unit head
+	// can reassign the blame for time afterwards. Span.Unruled still names the original party.
 	isTheirs := func(span attribution.Span) bool {
 		return span.Visit == visit && span.Unruled.Party.Officer == part.Officer
 	}

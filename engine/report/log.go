@@ -214,12 +214,13 @@ func (q *logQuery) selects(c *casefile.Case) bool {
 
 // read calls r.visit for every journal record of the cases in r.cases, keeping each journal in order.
 //
-// Loading every journal separately would be slow. Most of the records were written during the report's period, so read
-// scans that stretch of the district's log. It loads individual journals only for the earlier and later records.
+// Loading every journal separately would be slow, so most records come from one scan of the district's log. The scan
+// starts at the first case that was opened in the report's period, and stops after the period. Records before and after
+// that stretch are loaded from the individual journals.
 func (r *periodReader) read(ctx context.Context) error {
 	firstID, first := r.firstFiled()
 	if first == nil {
-		// No case's opening shows where the period begins in the log, so load every case from its journal.
+		// There is no case at which to start the scan, so load every journal separately.
 		return r.readJournals(ctx, endOfLog, func(*selectedCase) bool { return true })
 	}
 
@@ -228,8 +229,8 @@ func (r *periodReader) read(ctx context.Context) error {
 		return err
 	}
 
-	// The log can be out of time order by up to LogSkew, so a case that was opened a little after the first case may
-	// still precede it in the log.
+	// Visit the records that precede the scan. The log can be out of time order by up to LogSkew, so include the cases
+	// that were opened slightly after the first case.
 	mayStartEarlier := func(c *selectedCase) bool { return c.opened.Before(first.opened.Add(history.LogSkew)) }
 	if err := r.readJournals(ctx, start, mayStartEarlier); err != nil {
 		return err
@@ -362,9 +363,9 @@ func (c *selectedCase) takeRecords(stored *store.Loaded, end int64) (records []s
 		if rec.Seq <= c.visited {
 			continue
 		}
-		// Keep positions from decreasing, because the caller sorts the records by position. A timer that is due but has
-		// not fired gets a simulated entry in memory. That entry may have a lower position than an earlier entry that
-		// was committed during the call.
+		// Keep positions from decreasing, because the caller sorts by position. They could decrease because the journal
+		// can end with a simulated entry, for a timer that is due but has not fired. Its position may be lower than
+		// that of a real entry that was committed while this query ran.
 		position = max(position, rec.Position)
 		if position >= end {
 			return records, nil

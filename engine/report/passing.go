@@ -64,6 +64,7 @@ func (d dailyCounts) addPassed(n int, passing record.Passing, lineage ...string)
 func (o *overview) readPassed(ctx context.Context) (passedCases, error) {
 	passed := passedCases{}
 	passed.addTotals(o.totals)
+	// If the caller asked for no particular district, o.totals already covers them all.
 	if o.Within == "" {
 		return passed, nil
 	}

@@ -90,8 +90,9 @@ func count(ctx context.Context, n *node.Node, names []string, now time.Time) (St
 	byDistrict, err := n.Summaries.Count(ctx, names, now)
 	for _, counts := range byDistrict {
 		for _, group := range counts {
-			// An application that was transferred has several cases, and at most one is open. Do not use IsApplication,
-			// because it may select one of the ended cases instead.
+			// Count every open case that is not a child case. A transferred application has a case in each district,
+			// but at most one is open. Group.IsApplication could miss the open case, because it may accept an ended one
+			// instead.
 			if isOpen := group.Outcome == ""; isOpen && !group.IsChild() {
 				totals.Open += group.Cases
 			}

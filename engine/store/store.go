@@ -165,8 +165,8 @@ type PrivateValues interface {
 	SetSecret(ctx context.Context, district string, secret []byte) error
 }
 
-// Items is the part of a [Store] that serves as a key-value store. It keeps data that no hash covers and that can be
-// replaced or erased, such as officers' names and configuration files scheduled for a later date.
+// Items is the part of a [Store] that serves as a key-value store. Unlike journal entries, items can be replaced or
+// erased. Examples are officers' names and configuration files that are scheduled for a later date.
 type Items interface {
 	// PutItems atomically writes items, replacing any stored item of the same kind and name. An item with an empty
 	// Value deletes the stored item. The district need not exist yet.

@@ -41,18 +41,18 @@ type Summary struct {
 	// other case. ResolvedLate reports whether Resolved was after the due date that then applied.
 	Resolved     time.Time
 	ResolvedLate bool
-	// Found lists the rules that have detected a problem in the case, such as buck-passing. Their ids are sorted,
-	// distinct and separated by spaces.
+	// Found lists the problems detected in the case, such as offices passing it back and forth. Each problem is given
+	// as the id of the rule that detected it. The ids are sorted, distinct and separated by spaces.
 	//
-	// Found also carries marks, so that certain cases are counted in separate groups. It may begin with
-	// [ConfidentialMark], [ChildMark] or [ElsewhereMark]. It ends with "*" if the case is overdue.
+	// Found may also begin with [ConfidentialMark], [ChildMark] or [ElsewhereMark], and it ends with "*" if the case is
+	// overdue. Reports group cases by Found, so these marks let them count such cases separately.
 	Found string
 	// AwaitsAnswerFrom lists the officers and units that have yet to respond to a problem detected in the case,
 	// separated by spaces. A unit's id ends in "/". An officer's id ends in "?" if a supervisor has asked for an
 	// explanation. A lone "?" at the start means that a correction of the case awaits a supervisor's confirmation.
 	AwaitsAnswerFrom string
-	// WorklistRow holds further data that an officer's worklist needs to count and sort the case. The store does not
-	// interpret it. It is "" if the case has ended or is confidential.
+	// WorklistRow holds further data for counting and sorting the case in an officer's list of pending work. The store
+	// does not interpret it. It is "" if the case has ended or is confidential.
 	WorklistRow string
 
 	// Figures are the statistics that the case adds to the [Totals] of one reporting period. CountsIn names that period
@@ -160,9 +160,10 @@ func (k PageKey) Compare(other PageKey) int {
 // always grouped by outcome as well.
 type Grouping struct{ Procedure, Month, Unit, Found bool }
 
-// StoredGroupings lists the ways of grouping cases for which the SQL stores keep precomputed counts. The first two are
-// coarse, so that a report on many districts reads few rows. The last is the most detailed, and any other grouping is
-// answered by adding up its counts.
+// StoredGroupings lists the ways of grouping cases for which the SQL stores keep precomputed counts. The first groups
+// by the problems found in a case (Summary.Found), and the second by procedure. Both are coarse, so that a report on
+// many districts reads few rows. The last is the most detailed, and any other grouping is answered by adding up its
+// counts.
 //
 // The database identifies each grouping by its index in this array.
 var StoredGroupings = [3]Grouping{
@@ -217,9 +218,11 @@ func (s *Summary) Count() Count {
 	return c
 }
 
-// Group identifies a set of cases that [Summaries.Count] counts together. The cases have the same values in these
-// fields of their [Summary]. Cases are always grouped by Outcome. Each other field is "" unless the [Grouping] selects
-// it.
+// Group identifies a set of cases that [Summaries.Count] counts together, like the key of a GROUP BY in SQL. Each field
+// holds the value that the cases share in the [Summary] field of the same name. Month is when the cases were resolved,
+// and Found lists the problems detected in them.
+//
+// Cases are always grouped by Outcome. Each other field is "" unless the [Grouping] selects it.
 type Group struct {
 	Procedure, Month, Unit string
 	Outcome                string
@@ -246,12 +249,13 @@ func (g Group) IsChild() bool { return strings.HasPrefix(g.Found, ChildMark) }
 // that is transferred between districts has a case in each district, and only one of those cases counts.
 const ElsewhereMark = "="
 
-// IsApplication reports whether reports count the group's cases as applications from the public. Child cases, such as
-// requests to other offices, do not count. An application that was transferred has a case in each district, and only
-// one of those cases counts.
+// IsApplication reports whether the group's cases count as applications from the public in statistics. Child cases,
+// such as requests to other offices, do not count. A transferred application has a case in each district, and only one
+// of them counts.
 //
-// The cases must have been grouped with Grouping.Found set. Call [Group.IsShared] first, to exclude confidential cases
-// and cases that are left out of statistics.
+// These distinctions are stored as prefixes of g.Found, such as [ElsewhereMark], so the cases must have been grouped
+// with Grouping.Found set. Call [Group.IsShared] first, to exclude confidential cases and others that statistics leave
+// out.
 func (g Group) IsApplication() bool {
 	return !g.IsChild() && !strings.HasPrefix(g.Found, ElsewhereMark)
 }

@@ -17,12 +17,14 @@ type Figure struct {
 // Amounts holds the numbers in one line of the statistics for reports; see [Figure]. A store adds them up without
 // interpreting them.
 //
-//   - Count is a number of cases or steps, and Over counts the late ones.
-//   - Excused sums, over the late cases, the fraction of each delay that was excused or caused by an outside body.
-//   - Refused counts the cases that were refused, withdrawn or transferred.
+//   - Count is the number of cases or steps that the line covers.
+//   - Over is how many of them were late.
+//   - Excused is how many cases were late for an excused reason, or because of an outside body.
+//   - Refused is how many cases were refused, withdrawn or transferred.
 //   - Overrun is the time used beyond a time budget, in seconds.
 //
-// Over and Excused are in millionths, because the blame for a delay can be shared.
+// Over and Excused are in millionths, because a delay can have several causes. For example, a late case adds 500,000 to
+// Excused if half of its delay was excused.
 type Amounts struct {
 	Count, Over, Excused, Refused int64
 	Overrun                       int64 `db:"excess"`
@@ -89,8 +91,8 @@ func (f Figures) List() ([]Figure, error) {
 	return list, nil
 }
 
-// TotalKey identifies one sum in a district's report statistics ([Totals]). Step and Party are those of the [Figure]
-// values that were summed.
+// TotalKey identifies one sum in a district's report statistics ([Totals]). There is one sum for each combination of
+// period, procedure, step and party. A party is whoever the time is charged to, such as a unit; see [Figure].
 type TotalKey struct {
 	// Month is the reporting period (Summary.CountsIn). Despite the field's name, a period is a week or part of a week,
 	// identified by its first day, such as "2026-03-09".

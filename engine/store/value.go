@@ -61,8 +61,10 @@ func (d *District) MayHaveDue(now time.Time) bool {
 }
 
 // HasOutdated reports whether any of the district's case summaries must be recomputed. The edition parameter is the
-// current version for summaries (Summary.Edition). The result is true exactly if [Summaries.Outdated] would find a
-// case, so a caller can skip that query if it is false.
+// version that an up-to-date summary has (Summary.Edition). The result is true if the lowest stored version (d.Edition)
+// is older than that. If the two are equal, it is true once the earliest refresh time (d.NextRenewal) is reached.
+//
+// The result is true exactly if [Summaries.Outdated] would find a case, so a caller can skip that query if it is false.
 func (d *District) HasOutdated(edition int64, now time.Time) bool {
 	if d.Edition != edition {
 		return d.Edition != 0 && d.Edition < edition

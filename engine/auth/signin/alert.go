@@ -48,16 +48,16 @@ func (g *grant) isReplacedBy(other grant) bool {
 	return isLasting && expiresLater && isIssuedNearExpiry
 }
 
-// Alerts returns an alert for each API token that has not been replaced by a newer token, so that administrators can
-// replace it before it expires. It covers all reachable districts. The result includes alerts that are not due yet, so
-// that monitoring can count down to them.
+// Alerts returns an alert for each API token that has no successor yet, so that administrators can replace the token
+// before it expires. It covers all reachable districts.
 //
-// An alert becomes due 14 days before the token expires, and ends 14 days after that expiry. If the token's lifetime is
-// under six weeks, both periods are a third of the lifetime. If it is under a week, the token is assumed to be
+// An alert is due (needs action) from 14 days before the token expires until 14 days after. For a token that lasts
+// under six weeks, both periods are a third of its lifetime. A token that lasts under a week is assumed to be
 // temporary, and its alert never becomes due.
 //
-// A due alert is omitted if the token is unusable anyway, for example because its officer has left. Alerts checks no
-// permissions and writes nothing.
+// The result includes alerts that are not due yet, so that monitoring can count down to them. A due alert is omitted if
+// the token is unusable anyway, for example because its officer has left. Alerts checks no permissions and writes
+// nothing.
 func (a *Access) Alerts(ctx context.Context) ([]adminview.Alert, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
@@ -76,8 +76,8 @@ func (a *Access) Alerts(ctx context.Context) ([]adminview.Alert, error) {
 		for _, token := range tokens {
 			left := token.Expires.Sub(now) - token.notice()
 			alert := adminview.Alert{What: "token", District: token.district, Left: left}
-			// Drop the alert if the token has been replaced, or expired long ago; otherwise it would last until
-			// somebody revoked the token. Left is -notice at the expiry, so -2*notice is one notice period later.
+			// Drop the alert if the token has been replaced or is long expired. The alert is due for one warning period
+			// (token.notice) before the expiry and one after, so two periods in all.
 			isLongExpired := alert.Left < -2*token.notice()
 			if isLongExpired || slices.ContainsFunc(tokens, token.isReplacedBy) {
 				continue

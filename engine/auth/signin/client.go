@@ -53,8 +53,8 @@ const idLength = 12
 // positive and at most [MaxTokenLifetime].
 //
 // The token stops working early if it is revoked or if the officer leaves. Some posts, such as head of a unit, require
-// two-factor authentication. If an officer without such a post creates a token and later gets such a post, the token is
-// rejected for as long as the officer has the post.
+// two-factor authentication. A token that an officer created without such a post is rejected while the officer holds
+// one.
 func (c *Client) NewToken(
 	ctx context.Context, district, officer string, lifetime time.Duration,
 ) (authview.Token, error) {

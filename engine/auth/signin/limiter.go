@@ -36,9 +36,11 @@ type attemptSource struct {
 	isReceipt              bool // the attempts are to look up a case with its receipt, and login holds the case number
 }
 
-// sourcesOf returns the keys of the rate limits that apply to a sign-in attempt. A browser in which the officer has
-// used their password before has a single limit of its own. The caller must have cleared the Device field for any other
-// browser. Attempts from those are limited by login and by IP address.
+// sourcesOf returns the keys of the rate limits that apply to a sign-in attempt. Attempts are normally limited by login
+// and by IP address.
+//
+// A browser in which the officer has used their password before has a single limit of its own instead. The Device field
+// identifies that browser. The caller must have verified the field, and cleared it if the browser is unknown.
 //
 // The keys do not include the district, because an officer can sign in with or without naming the district.
 func sourcesOf(in Credentials) []attemptSource {

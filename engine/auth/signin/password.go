@@ -20,7 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// credentials is the stored form of an officer's password and second factor (TOTP).
+// credentials is the stored form of an officer's password and second factor (TOTP). Salt, Passes (the number of
+// iterations) and Memory are the parameters with which the password was hashed.
 type credentials struct {
 	Salt   []byte `json:"salt"`
 	Key    []byte `json:"key"` // the argon2id hash of the password
@@ -260,8 +261,8 @@ func (a *Access) checkCredentials(
 func (a *Access) checkCode(
 	ctx context.Context, who view.Identity, stored *credentials, in Credentials, now time.Time,
 ) (failure string, err error) {
-	// If the system clock has jumped, the engine distrusts the clock, and the engine's own time stands still. Measure
-	// delays by the system clock in that case, because otherwise they would never end.
+	// After the system clock has jumped, the engine holds its own time (now) still until the clock is corrected or
+	// confirmed. Use the system clock for the backoff meanwhile, so that delays can still end.
 	untrusted, err := a.host.Districts.UntrustedClock(ctx)
 	if err != nil {
 		return "", err
@@ -280,16 +281,15 @@ func (a *Access) checkCode(
 
 	step := a.matchCode(stored.Factor, in.Code, now)
 	if step == 0 { // the code is not valid at the engine's time
-		// Try the system time too. A distrusted clock may be right, and an administrator must be able to sign in to
-		// confirm it.
+		// Try the system time too, so that an administrator can sign in to confirm that a clock is right after a jump.
 		step = matchStep(stored.Factor, in.Code, systemTime)
 	}
 	if step == 0 {
 		return "right password, wrong code", nil
 	}
 
-	// Reject a code that was already used. A code is valid for three 30-second steps, so it is enough to remember it
-	// for four.
+	// Reject a code that was already used. Used codes are stored as grants, which are records with an expiry time. A
+	// code is valid for three 30-second steps, so it is enough to remember it for four.
 	usedCode := grant{
 		Officer:  who.Officer,
 		district: who.District,
@@ -362,6 +362,9 @@ func (a *Access) invitationLifetime(ctx context.Context, who view.Identity) (tim
 
 // Invitation holds what is needed to show the page on which an officer sets a password. The officer reaches that page
 // through a single-use link from [Client.Invite].
+//
+// The unexported fields are for [Access.SetPassword]: factor is the secret in FactorURL, and by is the person who
+// issued the link.
 type Invitation struct {
 	view.Identity
 	// FactorURL is the otpauth URL, usually shown as a QR code, that sets up the second factor in an authenticator app.
@@ -441,8 +444,8 @@ func (a *Access) Invitation(ctx context.Context, secret, seed string) (Invitatio
 // second factor. A weak password or a wrong code returns ErrInvalid and leaves the invitation valid.
 //
 // SetPassword ends the officer's sessions. If the officer had a password before, it also revokes all their API tokens,
-// because whoever knew the old password may have created them. Tokens from before a merger of districts are always
-// revoked, because the old district's administrator may have created them.
+// because whoever knew the old password may have created them. Even for a first password, it revokes the officer's
+// tokens from any district that was merged into theirs.
 func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code string) (view.Identity, error) {
 	invitation, err := a.Invitation(ctx, secret, seed)
 	if err != nil {
@@ -474,9 +477,8 @@ func (a *Access) SetPassword(ctx context.Context, secret, seed, password, code s
 	if err != nil {
 		return view.Identity{}, err
 	}
-	// Always revoke tokens from before a merger, because the old district's administrator could have obtained a token
-	// for any officer ID. Keep the current district's tokens if this is the officer's first password, because they
-	// cannot have been created with a stolen password.
+	// A district that was merged into this one is not trusted, because its administrator could have obtained a token
+	// for any officer ID. This district's own tokens are suspect only if there was a password to steal.
 	mustEnd := func(token *grant) bool {
 		isFromBeforeMerger := token.district != who.District
 		return token.Officer == who.Officer && (hadPassword || isFromBeforeMerger)

@@ -13,9 +13,12 @@ import (
 // number, and only keeps attackers from wasting the server's time with long input.
 const maxTypedNumber = 1 << 10
 
-// Fallback rate limits for looking up a case with its receipt. Case numbers are easy to guess, so an attacker can use
-// up the normal limit for a number. These limits then still let the real applicant in. Each IP address gets only 5 of a
-// number's 10,000 fallback attempts, so an attacker needs 2,000 addresses to use them all up at once.
+// Fallback rate limits for applicants who look up a case with the number and code on their paper receipt. Each rate
+// gives the attempts allowed at once, and the time to regain one attempt.
+//
+// Case numbers are easy to guess, so an attacker can use up the normal limit for a number. These limits then still let
+// the real applicant in. Each IP address gets only 5 of a number's 10,000 fallback attempts, so an attacker needs 2,000
+// addresses to use them all up at once.
 var (
 	reservePerNumber  = rate{10_000, 10 * time.Second}
 	reservePerAddress = rate{5, time.Hour}

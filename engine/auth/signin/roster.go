@@ -75,8 +75,8 @@ func ReadOfficers(ctx context.Context, e *engine.Engine, district string) (Offic
 			return nil, err
 		}
 
-		// The caller may authenticate somebody with this roster. Record which restore (epoch) is the latest, so that
-		// the person's command fails if another restore ends their session during the request.
+		// The caller may authenticate somebody with this roster. Restoring the database from a backup ends all
+		// sessions. PinEpoch makes the person's command fail if that happens later in this request.
 		host.Node.ConfigLogs.PinEpoch(ctx, state)
 
 		all[id] = Roster{

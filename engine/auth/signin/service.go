@@ -63,9 +63,9 @@ func (c *Client) newServiceToken(
 	if err := client.Can(ctx, auth.OpTokenService, ""); err != nil {
 		return authview.Token{}, err
 	}
-	// Also require OpTokenNew, which callers who use a token never have. Otherwise a stolen token could issue another
-	// token that outlives its revocation. Check this right in the caller's own district, because an administrator who
-	// is delegated from another district does not have it in this one.
+	// Also require the right to create personal tokens (OpTokenNew), which a caller who uses a token never has. That
+	// keeps a stolen token from issuing more tokens. Check it in the caller's home district, because an administrator
+	// may come from another district and have the right only there.
 	if err := c.engine.Can(ctx, auth.OpTokenNew, ""); err != nil {
 		return authview.Token{}, err
 	}
@@ -78,7 +78,8 @@ func (c *Client) newServiceToken(
 		return authview.Token{}, err
 	}
 
-	// With ForHeads, an administrator could use the token to act as a head without that head's second factor.
+	// Only the server's operator may let a service act for heads of units. Such a token bypasses the heads' second
+	// factor, so an administrator must not get one.
 	if service.ForHeads && !c.isOperator() {
 		return authview.Token{}, &errs.Error{
 			Kind:    errs.ErrDenied,
@@ -153,7 +154,7 @@ func checkService(ctx context.Context, client *engine.Client, service *view.Serv
 
 // checkName returns ErrConflict if the caller may not issue an API token under the given service name. A service is an
 // external program, such as a portal. All tokens with the same service name have access to the same applicants' cases.
-// The server's operator and a district administrator must therefore never use the same name.
+// To keep their services apart, a district administrator may not use a name of the server's operator, nor the reverse.
 func (c *Client) checkName(ctx context.Context, district, name string) error {
 	if c.isOperator() {
 		return c.checkNameForOperator(ctx, district, name)

@@ -22,8 +22,9 @@ import (
 // real district exists.
 const setupDistrict = "setup"
 
-// Time limits for [Access.SetUp], which creates the first district. A set-up must finish within setupTimeout. If its
-// process is killed, its lease blocks other set-ups until setupLeaseLifetime has passed.
+// Time limits for [Access.SetUp], which creates the first district. A set-up must finish within setupTimeout. Meanwhile
+// it holds a lease, which is a lock in the store that excludes other set-ups. If its process is killed, the lease
+// expires after setupLeaseLifetime.
 const (
 	setupTimeout       = time.Minute
 	setupLeaseLifetime = 2 * setupTimeout
@@ -112,14 +113,14 @@ type Setup struct {
 // If several people try to set up at once, on any servers, at most one succeeds. The others get ErrConflict or
 // ErrUnauthenticated. If setup.File is invalid, SetUp returns ErrInvalid and the set-up link remains valid.
 func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err error) {
-	// The invitation's secret is derived from Link and Attempt. The link may have been logged, so Attempt must be too
-	// long to guess.
+	// The invitation's secret is derived from the set-up link and from Attempt, a random key that the caller chose. The
+	// link may have been logged, so Attempt must be too long to guess.
 	if len(setup.Attempt) < 16 {
 		return "", &errs.Error{Kind: errs.ErrInvalid, Message: i18n.T("the id of the set-up attempt is missing or too short")}
 	}
 
-	// Make the second request of a double click wait, so that it finds the invitation of the first request. With only
-	// the lease, it would get ErrConflict.
+	// Run one set-up at a time in this process. After a double click, the second request then waits, and returns the
+	// invitation that the first request created.
 	a.settingUp.Lock()
 	defer a.settingUp.Unlock()
 
@@ -133,8 +134,8 @@ func (a *Access) SetUp(ctx context.Context, setup Setup) (invitation string, err
 		return earlier, nil
 	}
 
-	// Check the link twice. The first check keeps strangers from taking the lease. The second is needed because another
-	// node may have finished a set-up in the meantime.
+	// The lease is a lock in the store that excludes set-ups on other nodes. Check the link before taking it, so that
+	// strangers cannot block a set-up. Check again afterwards, because another node may have just finished a set-up.
 	if _, err := a.AuthenticateSetup(ctx, setup.Link); err != nil {
 		return "", err
 	}

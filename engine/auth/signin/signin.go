@@ -58,7 +58,8 @@ type Access struct {
 	limiter   limiter
 	hashSlots chan struct{} // a semaphore that limits concurrent password hashing
 	settingUp sync.Mutex
-	usedNow   sync.Map // a set of itemKey: the one-time codes that sign-ins are now recording as used
+	// a set of itemKey, with one key for each one-time code that a sign-in is redeeming at this moment
+	usedNow sync.Map
 
 	applicantsSwept atomic.Pointer[time.Time] // when the applicants' expired sessions were last deleted
 }

@@ -15,15 +15,14 @@ type extension struct {
 }
 
 // keepOverrun stops an extension from erasing a step's overrun (time over budget) if the case was already late when the
-// extension was granted. Otherwise the case would remain late, but those who caused the delay would no longer be
-// charged.
+// extension was granted. Those who caused the delay then remain charged.
 //
-// For each such extension, keepOverrun adds up the overrun that the step had by then. It then lowers row.Allowed, the
-// step's time budget, so that this overrun is kept. The row totals the step's time, and the second argument lists the
-// rows of the preceding steps.
+// It adds up, in kept, the overrun that the step had at each such extension, and lowers the step's budget (row.Allowed)
+// to preserve it. For example, a step with a budget of 8 hours has used 12 when it is extended to 16, and it finishes
+// after 14. keepOverrun sets the budget to 10 hours, which keeps the overrun at 4. It records the 2 extra hours of
+// budget in row.regained.
 //
-// For example, a step with a budget of 8 hours has used 12 when it is extended to 16, and it finishes after 14.
-// keepOverrun sets the budget to 10 hours, which keeps the overrun at 4.
+// The last argument lists the rows of the preceding steps.
 func (a *Breakdown) keepOverrun(row *Row, earlier []*Row) {
 	visit := row.Spans[len(row.Spans)-1].Visit
 	if visit == nil || visit.total == nil || row.Allowed == 0 {

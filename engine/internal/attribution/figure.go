@@ -224,8 +224,9 @@ func (f *figures) add(step string, party Party, amounts Amounts) {
 	line.Amounts = line.Plus(amounts)
 }
 
-// addStep adds row's overrun (time over budget) to the figure for row's step. The case is counted once per step, even
-// if the step has several rows. A row without a step is ignored.
+// addStep adds row's overrun (time over budget) to the case's line of statistics for that step. If there is an overrun,
+// the line counts one late case: its Over field is set to [Whole], the fixed-point value of 1. The case is counted once
+// per step, even if the step has several rows. A row without a step is ignored.
 func (f *figures) addStep(row *Row) {
 	if row.Step == "" {
 		return

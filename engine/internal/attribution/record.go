@@ -51,7 +51,7 @@ func (r *recorder) record(h *history.History) {
 	var previous int64
 	for i := range h.Entries {
 		e := &h.Entries[i]
-		if e.Kind == journal.Flagged { // must not begin a span, or a finding could cite this entry as evidence
+		if e.Kind == journal.Flagged { // this entry only announces a finding, and must not become evidence for one
 			continue
 		}
 		gap := r.gapOf(e)
@@ -71,9 +71,9 @@ func (r *recorder) record(h *history.History) {
 			r.cut(at)
 			now = at
 		}
-		// Start a new visit when the parent case extends an overdue step, because otherwise the extension would erase
-		// the overrun of those who were late. Do not cut before the start of the current step, so that an extension
-		// that is delivered late does not discard the steps taken in the meantime.
+		// If the parent case extends an overdue step, start a new visit (stay in a state), so that the overrun so far
+		// remains charged. The extension may be delivered late, so never start that visit before the current step
+		// began.
 		if from := calendar.Later(at, whole(e.Before.StepTimer.Started)); r.extendsOverdueStep(e, from) {
 			r.cut(from)
 			now = from
@@ -86,9 +86,9 @@ func (r *recorder) record(h *history.History) {
 	r.addPeriod(h.Machine, h.Case, previous, now, calendar.Later(now, whole(h.Until)))
 }
 
-// note records the side effects of entry e on r's state visits and requests. For example, the entry may end or extend
-// the visit to the current state, mark that visit overdue, or open child cases. The caller adds the spans of time
-// itself.
+// note updates r's record of visits (stays in a state) and requests (child cases) for entry e. The entry may end or
+// extend the current visit, mark it overdue, or open child cases. It may also take the case's result back to be issued
+// again, which r.reissues counts. The caller adds the spans of time itself.
 func (r *recorder) note(e *history.Entry) {
 	switch {
 	case !e.Before.Started() || e.Before.Ended(): // the case was in no state visit
@@ -191,9 +191,11 @@ func (r *recorder) cut(at time.Time) {
 	}
 }
 
-// gapOf returns the gap that entry e reveals, if any. A gap is a past period that the journal did not record correctly
-// at the time. One example is the time between receiving papers and entering them. Another is the time between a
-// mistaken ending and the reopening. If there is no gap, the result's From and To are zero.
+// gapOf returns the gap that entry e reveals. A gap is a past period that the journal did not record correctly at the
+// time, such as the time between receiving papers and entering them, or between a mistaken ending and the reopening.
+//
+// If there is no gap, the result's From and To are zero. A ReceivedEarlier entry has a gap only if it corrects the
+// application's time of receipt and has not been superseded (StatedReceipts).
 func (r *recorder) gapOf(e *history.Entry) Span {
 	// If the time at which the applicant supplied documents was corrected later, use the corrected time.
 	if came := r.history.CorrectedSupply(e); !came.IsZero() {
@@ -222,8 +224,7 @@ func (r *recorder) gapOf(e *history.Entry) Span {
 //   - Reopened: the case was ended by mistake. The gap replaces the spans already recorded for that period.
 //   - Moved: the applicant's documents were entered late. This gap also replaces the recorded spans.
 //
-// Other kinds add nothing. In particular, a transition that stays in the same state leaves the gap to the Supplied
-// entry that follows it.
+// Any other gap is ignored.
 func (r *recorder) addGap(e *history.Entry, gap Span) {
 	if gap.To.IsZero() {
 		return
@@ -258,32 +259,31 @@ func (r *recorder) addEarlierReceipt(gap Span) {
 
 	opener := r.history.Entries[0].Actor
 	gap.Unruled = r.unrecordedBy(opener, &gap)
-	// The entry names no unit only if the application predates the district's adoption of the procedure.
+	// No unit is responsible for the gap. That happens only if the application predates the district's adoption of the
+	// procedure.
 	if gap.Unruled.Reason != Unrecorded {
 		gap.Unruled = Cause{Reason: Backlog, Party: Party{Kind: BacklogParty}}
 	}
 	r.spans = slices.Insert(r.spans, 0, gap)
 }
 
-// addReopeningGap records the time for which a case was closed by mistake, from its ending to its reopening. It appends
-// that gap to r.spans. The time is attributed to the unit that held the case only if that unit was at fault; the
-// comments below give the rules.
+// addReopeningGap appends to r.spans the gap during which a case was closed by mistake, from its ending to its
+// reopening. The time is charged to the unit that held the case only if that unit was at fault.
 func (r *recorder) addReopeningGap(reopening *history.Entry, gap Span) {
 	h := r.history
 
-	// Treat the gap as a continued wait in two situations. In the first, the real mistake was the ending of a child
-	// case, on which this case then acted. That mistake is charged in the child's breakdown. In the second, the result
-	// was wrongly recorded as collected, so no work was cut short.
+	// No work was cut short if the case ended only because a child case was ended by mistake, or because its result was
+	// wrongly recorded as collected. Record the gap as a continued wait.
 	if reopening.IsReturnToWait() || h.UndoesHandOver(reopening) {
 		machine, waiting := h.After(reopening)
 		r.addPeriod(machine, waiting, reopening.Seq, gap.From, gap.To)
 		return
 	}
 
-	// The unit is at fault if one of the officers ended the case. It is also at fault if this case is a request that
-	// timed out unanswered, because otherwise the unit could erase its delay by having the request reopened. Nobody is
-	// charged for any other ending, or if the case would have been suspended anyway. Reopenings under the first edition
-	// of the engine's rules do not get that last exemption.
+	// The unit is at fault if an officer ended the case. It is also at fault if the case is another office's request
+	// and timed out unanswered, because reopening must not erase that delay. Nobody is charged for any other ending.
+	// Nor is anybody charged if the case would have been suspended anyway, except under the first edition of the
+	// engine's rules.
 	gap.Wait = reopening.Gap.Wait
 	gap.Unruled = Cause{Reason: Waiting}
 	staysSuspended := gap.Wait == journal.WaitSuspended && reopening.Rules > journal.FirstRulesEdition

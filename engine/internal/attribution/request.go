@@ -109,9 +109,9 @@ func (r *recorder) splitByOpinions(span Span, c *casefile.Case) []Span {
 		}
 
 		request.wanted = append(request.wanted, calendar.Pause{From: span.From, To: span.To})
-		// Do not blame the other office if the case's own unit was asked, or its officers could shed their delay by
-		// asking themselves. The same applies if this district's front desk records the other office's answer (AtDesk),
-		// whichever unit has the case now.
+		// The opinion never counts as overdue while the asked unit itself has the case, so that officers cannot avoid
+		// blame by asking their own unit. Nor does it if this district's front desk records the other office's answer
+		// (AtDesk).
 		isOwn := request.AtDesk != "" || (!request.InOtherDistrict && request.Unit == c.Assignee.Unit)
 		if from := calendar.Later(span.From, whole(child.Due)); from.Before(span.To) && !isOwn {
 			request.late = append(request.late, calendar.Pause{From: from, To: span.To})
@@ -150,9 +150,8 @@ func (s *Span) AwaitsLateOffice() bool {
 	return s.Wait == "" && (s.Unruled.Reason == Asked || s.Unruled.Reason == Outside)
 }
 
-// StepsRequestsIn returns the requests that the case was waiting for during the span, oldest first, if another office
-// was carrying out its steps. In some states, the work is handed to another office by opening a child case, called a
-// request. There can be several if one request replaced another.
+// StepsRequestsIn returns the requests (child cases) through which another office was doing the case's current step
+// during the span, oldest first. There can be several if one request replaced another.
 func (a *Breakdown) StepsRequestsIn(span *Span) (requests []*Request) {
 	for _, request := range a.Requests {
 		if request.IsSteps && request.isAwaitedIn(span) {
@@ -226,15 +225,15 @@ func (a *Breakdown) addRequests() {
 		if child.History != nil {
 			request.Breakdown = until(child.History, end)
 		}
-		// A request passes on an overrun only through a wait. If the case never waited for it, the breakdown is
-		// complete even if the request cannot be read.
+		// A request's delay is charged in this case only if the case waited for it. Otherwise the breakdown is complete
+		// even if the request cannot be read.
 		if request.Wait == nil {
 			continue
 		}
 
 		request.Wait.Requests = append(request.Wait.Requests, request)
-		// IsElsewhere means that the child belongs to another district and its journal is not expected in this store.
-		// Like an outside body, it passes on no overrun.
+		// IsElsewhere means that the child belongs to another district, so its journal is not expected in this store.
+		// Its absence does not make the breakdown incomplete.
 		isUnread := child.History == nil && !child.IsElsewhere
 		a.IsIncomplete = a.IsIncomplete || isUnread || (request.Breakdown != nil && request.Breakdown.IsIncomplete)
 	}

@@ -160,7 +160,8 @@ func (a *Breakdown) emptyRulingReason(terms *journal.Ruling) i18n.Text {
 		return span.Reason == Asked && a.RowOf(span) != nil && slices.ContainsFunc(a.RowOf(span).Requests, isLocal)
 	}
 
-	// If the ruling names an officer, the more likely mistake is that name.
+	// HeldBy limits a ruling to one officer's time. If it is set, the author probably chose the wrong officer, so do
+	// not suggest the child case.
 	if terms.HeldBy == "" && len(a.Periods(terms.From, terms.To, isWaitForLocalRequest)) > 0 {
 		return textRuleInRequest
 	}

@@ -17,7 +17,7 @@ import (
 //   - a wait for an outside body or for requests (child cases);
 //   - a gap, which is time outside any step, as before an application was entered;
 //   - the extra time that a parent case grants to an overdue step;
-//   - the front desk's time after a step was recalled from another office.
+//   - the rest of a step that was delegated to another office, after a unit head has taken the work back.
 type Row struct {
 	// Step is the name of the state, or "" for a gap. Steps whose budget is the remainder of the case's total time
 	// share one row, which is named after the first.
@@ -173,8 +173,9 @@ func (a *Breakdown) chargeRows() {
 // no time limit applies. The second argument lists the preceding rows, whose Overrun must already be set.
 func (a *Breakdown) setBudget(row *Row, earlier []*Row) {
 	last := row.Spans[len(row.Spans)-1]
-	// Three kinds of row have a budget of zero, so that all of their time is overrun: time outside any step, extra
-	// waiting that the case's own unit caused, and a wait for another office's overdue opinion.
+	// Three kinds of row have a budget of zero, so that all of their time is overrun: time outside any step, a wait
+	// that the case's own unit prolonged by asking for an extra opinion, and a wait for another office's overdue
+	// opinion.
 	if last.Visit == nil || last.ProlongsWait() || last.AwaitsLateOffice() {
 		row.HasBudget = true
 		return
@@ -198,8 +199,8 @@ func (a *Breakdown) setBudget(row *Row, earlier []*Row) {
 		row.Allowed = a.restOfTotal(last.Visit.total, last, earlier)
 		row.HasBudget = true
 
-		// A later return to an earlier step can shrink the remainder. If this row's work was finished by the case's due
-		// date, do not let that give it an overrun.
+		// If the case later returns to an earlier step, the remainder can shrink after this row's work is done. Work
+		// that was finished by the case's due date must not become an overrun in that way.
 		if last.Visit.first != nil && !last.To.After(last.Visit.total.Due) {
 			row.Allowed = max(row.Allowed, row.Used)
 		}
@@ -241,8 +242,9 @@ func (a *Breakdown) restOfTotal(total *sla.Timer, last *Span, earlier []*Row) ti
 		}
 
 		taken := min(used, row.Used-row.Overrun)
-		// The overrun of a wait for requests may include time from earlier waits, which makes taken negative. Give that
-		// time back, but no more than those waits subtracted from this total.
+		// The overrun of a wait for requests (child cases) can exceed its length, because it may include time from
+		// earlier waits. The value of taken is then negative, which returns that time to the budget. Return no more
+		// than the earlier waits took.
 		if row.IsAsked() {
 			taken = max(taken, -takenByWaits)
 			takenByWaits += taken
@@ -276,8 +278,9 @@ func (r *Row) charge() {
 		r.Overrun = max(r.Used-r.Allowed, 0)
 	}
 
-	// Charge the overrun first to time that nobody in the unit could use (ruled or vacant). Next charge the time before
-	// the case was passed on, because the receiver had to start again with that much less time.
+	// Charge the overrun to three groups of time, in order. The first is time that a unit head excused or reassigned,
+	// or when nobody was available to do the work. The second is time before the case was forwarded or released,
+	// because the next assignee had that much less time. The third is the rest.
 	unusable, passed, kept := r.Weights()
 	first := min(r.Overrun, unusable.Total())
 	second := min(r.Overrun-first, passed.Total())
@@ -331,12 +334,12 @@ func (r *Row) TimeOf(party Party) (passed, kept time.Duration) {
 
 // addHoldings records how long each officer held the case in r's step, in the Holdings of each visit to that step.
 //
-// An officer who forwarded or released the case may already be charged, in r.Charges, with part of the overrun (time
-// over budget). addHoldings records that part too. It must therefore be called before [Row.chargeOfficers], which adds
-// other charges for officers.
+// An officer who passed the case on (forwarded or released it) may already be charged with some of the overrun (time
+// over budget). addHoldings copies that charge from r.Charges to the officer's holdings. Call it before
+// [Row.chargeOfficers], which adds other charges for officers.
 func (r *Row) addHoldings() {
-	// The uncharged map holds the part of each party's time, before it passed the case on, that was within budget.
-	// Treat an officer's first hours as that part and the later hours as overrun, as chargeOfficers does.
+	// The uncharged map says how long each party had the case before passing it on, minus the party's charge. An
+	// officer's hours count as overrun only once that much time has been used up.
 	uncharged := map[Party]time.Duration{}
 	for _, charge := range r.Charges {
 		passed, _ := r.TimeOf(charge.Party)
@@ -368,8 +371,8 @@ func (r *Row) addHoldings() {
 // For example, with a budget of 32 hours, one officer holds the case for 60 hours and another for 20. Of the 48 hours
 // of overrun, the first officer is charged 28 and the unit keeps 20. The unit's charge never becomes negative.
 //
-// An officer's time is summed over all visits to the step since the case was last forwarded or released. The sum
-// restarts with a visit that began under old rules, which showed the officer the step's whole limit again
+// An officer's time is summed over all visits to the step since the case was last forwarded or released. However, an
+// old edition of the engine's rules gave each visit the full time limit again. The sum restarts at such a visit
 // (wasShownWholeLimit).
 func (r *Row) chargeOfficers() {
 	held := map[Party]time.Duration{}

@@ -77,18 +77,17 @@ func (c Charges) partyOfShare(p Party) Party {
 	return p
 }
 
-// caseTimers returns the timers that decide whether the case as a whole is late. These are the timers that the
-// procedure declares, and not the timer of the current step. The exception is a child case (a request to another
-// office) with no declared timers, whose step timer limits the whole request.
+// caseTimers returns the timers that decide whether the case as a whole is late. Normally these are the timers that the
+// procedure declares. A child case (a request to another office) may have none. The timer of its current step then
+// limits the whole case, and is returned instead.
 func (a *Breakdown) caseTimers() []sla.Timer {
 	c := a.history.Case
 	if c.IsStepTimer(sla.StepTimer) {
 		return c.Timers
 	}
 
-	// Only such a child case gets here. If it is in a waiting state, ignore the current due date, because that limit
-	// applies to whoever is being waited for. The timer's earlier limits applied to the office's own work, so they
-	// still count.
+	// This is a child case with no declared timers. While it waits for somebody else, the current due date is theirs to
+	// meet, so ignore it. The timer's earlier limits applied to the office's own work, and still count.
 	visit := c.StepTimer
 	if last := a.lastVisit(); last != nil && last.State != nil && !last.State.Works() {
 		visit.Due = time.Time{}
@@ -132,29 +131,30 @@ func (a *Breakdown) CountsTowardsLateness(row *Row) bool {
 	return false
 }
 
-// nextToBeCharged returns the party to blame for a case that is late by zero working time. This happens on the evening
-// after a due date passes, or if a timeout ended the case exactly at its due date. The result is the party that would
-// have been blamed if the case had taken one more working second.
+// nextToBeCharged returns the party to blame for a case that has missed its due date but has lost no working time yet.
+// This happens on the evening of the due date, or if a timeout ended the case exactly when it was due. The result is
+// the party that the next working second of delay would be charged to.
 //
 // a.Missed must not be empty.
 func (a *Breakdown) nextToBeCharged() Party {
 	span := a.SpanBefore(a.Missed[0].Due)
-	// If the case was in no step at the due date, or nobody was responsible for it, no party could exceed a time
-	// budget. Charge the procedure, as addShares does for unexplained lateness.
+	// No officer or unit is to blame if the case was in no step at the due date, or if nobody was responsible for it.
+	// Blame the design of the procedure instead, as addShares does for unexplained lateness.
 	if span == nil || span.Visit == nil || span.Party == (Party{}) {
 		return Party{Kind: ProcedureParty}
 	}
 
-	// The row totals the step's time. Charge the procedure too if the step has no limit or still had time left, because
-	// another second would not have exceeded its budget.
+	// Also blame the procedure if the step has no time limit or still had time left. The row holds the step's totals.
 	row := a.RowOf(span)
 	if !row.HasBudget || row.Used < row.Allowed {
 		return Party{Kind: ProcedureParty}
 	}
 
-	// Choose in the order in which Row.charge divides an overrun. First comes unusable time, when nobody could work or
-	// which a unit head has excused or charged to a unit. Next are those who passed the case on. Last is the officer
-	// who holds the case, if they alone used the whole budget, or else their unit.
+	// The step has used up its time. Follow the order of blame in Row.charge:
+	//
+	//   - time when nobody could work, or that a unit head has excused or charged to a unit (unusable);
+	//   - the time of those who forwarded or released the case (passed);
+	//   - the officer who holds the case, if that officer alone used all the allowed time, or else the officer's unit.
 	unusable, passed, _ := row.Weights()
 	_, held := row.TimeOf(span.Party)
 	switch {

@@ -8,7 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// Span is an interval of a case's time during which the step, the [Reason] and the responsible party stay the same.
+// Span is an interval of a case's time during which the step, the [Reason] and the responsible party stay the same. The
+// embedded [Cause] holds the reason and the party.
 //
 // From and To are whole seconds. A span is empty only if it records a step that a unit finished in no time.
 type Span struct {
@@ -21,8 +22,10 @@ type Span struct {
 	IsReplaced bool
 
 	// Visit is the stay in a state that contains the span. It is nil for time outside any step, such as the time
-	// between receiving an application and entering it. Correction then gives the kind of entry that revealed this
-	// time: ReceivedEarlier, Reopened or Voided, or Moved if documents were entered late.
+	// between receiving an application and entering it.
+	//
+	// Such time is added to the case afterwards, by an entry that corrects the record. Correction is the kind of that
+	// entry: ReceivedEarlier, Reopened or Voided, or Moved if documents were entered late.
 	Visit      *StateVisit
 	Correction journal.Kind
 	// Assignee is who had the case according to the journal. Wait is what the case was waiting for, or "" if it was not

@@ -18,7 +18,8 @@ import (
 // officer was on leave. [recorder.byStaff] splits spans so that neither fact changes within a span.
 type staffedSpan struct {
 	Span
-	// sample is the instant at which the staff is looked up; see [sampleOf].
+	// sample is an instant near the start of the span. The district's staff records are read as of this instant; see
+	// [sampleOf].
 	sample time.Time
 	// officer is the id of the officer who held the case, or "". If only one officer in the unit could take the case,
 	// that officer counts as holding it.
@@ -141,13 +142,14 @@ func (r *recorder) attribute(span *staffedSpan, m *procedure.Machine, c *casefil
 	unit := r.unit(c.Assignee.Unit, span.sample)
 	switch awaited := c.Awaited(); {
 	case awaited == procedure.WaitsForAgency:
-		// Blame the outside agency. If the agency was asked through a child case that has reached it, attributeWait
-		// leaves the blame to that child case.
+		// The case is waiting for an outside agency, which is therefore responsible. But if the work was requested
+		// through a child case, and the agency has received that case, attributeWait leaves the blame to the child
+		// case.
 		return r.attributeWait(&span.Span, Cause{Reason: Outside, Party: AwaitedBody(m, c)})
 	case awaited == procedure.WaitsForChild:
-		// The case is waiting for child cases, which ask other offices for work. An officer may have given such an
-		// office longer than this wait's own time limit. The officer's unit is responsible for the extra time, unless
-		// the case must wait for another child case anyway.
+		// The case is waiting for other offices to do work in child cases, which normally carry the blame. But the wait
+		// may be overdue because an officer chose to consult an extra office. The case's own unit is then responsible,
+		// unless the case must wait for another child case anyway.
 		if r.isProlonged(&span.Span) {
 			return r.attributeWait(&span.Span, Cause{Reason: Unassigned, Party: unit})
 		}

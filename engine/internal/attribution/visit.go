@@ -34,8 +34,8 @@ type StateVisit struct {
 	End *history.Entry
 	// Expiries holds the sequence numbers of the entries that record the visit as overdue.
 	Expiries []int64
-	// Due is the visit's due date after any recalculations, or zero if it has none. It is later than the date shown to
-	// the assignee if the case's total limit cut the step's published time short.
+	// Due is the visit's due date after any recalculations, or zero if it has none. The assignee may have been shown an
+	// earlier date, if the case's total limit left less time than the procedure states for the step.
 	Due time.Time
 
 	// Row is the row of the time breakdown that includes this visit's time. It is nil if the whole visit was spent
@@ -48,24 +48,24 @@ type StateVisit struct {
 	allowed time.Duration
 	// extensions lists the extensions of time limits that were granted during the visit.
 	extensions []extension
-	// balance says how much of the step's budget earlier visits had used. It is not set if splitAt is set.
+	// balance says how much of the step's time budget earlier visits had used. It is zero for a visit with splitAt set.
 	balance sla.Balance
-	// first is the earliest of the visits that share this visit's time budget, because a case that returns to a step
-	// gets only the time left over. It is nil if that visit had no limit or has wasShownWholeLimit set. Visits with a
-	// nil first are totalled together if they have the same Step and round.
+	// first links visits that share one time budget, because a case that returns to a step gets only the time left
+	// over. It points to the earliest of those visits, or is nil if that one had no limit or has wasShownWholeLimit
+	// set. Visits with a nil first are totalled by Step and round.
 	first *StateVisit
 	// isDated is true if the step's limit is a fixed date. isOffTimer is true if the timer for the applicant's due date
 	// was not running when the visit began. Neither is set if wasShownWholeLimit is true.
 	isDated, isOffTimer bool
-	// wasShownWholeLimit is true if the visit began under an old edition (4) of the engine's rules, which gave even a
-	// repeated visit the step's whole limit. An officer who kept to that limit is not charged personally.
+	// wasShownWholeLimit is true if the visit began under the rules of release 0.4.0, which gave the step's whole limit
+	// to every repeated visit. An officer who kept to that limit is not blamed personally.
 	wasShownWholeLimit bool
 	// splitAt is the start of the visit, if it began because the parent case extended an overdue step, or because the
 	// step was taken back from another office. Such a visit is allowed only the time from splitAt until Due. For any
 	// other visit, splitAt is zero.
 	splitAt time.Time
-	// formerDue is the due date that the parent's extension replaced. If it is after splitAt, as can happen on a
-	// repeated visit, the time budget starts at formerDue.
+	// formerDue is the step's due date before the parent case extended it. A repeated visit can be overdue before that
+	// date, because earlier visits used up the time. Its extension then counts from formerDue rather than from splitAt.
 	formerDue time.Time
 	// round increases whenever one of the case's timers restarts, and whenever the result is withdrawn for reissue.
 	// Visits in different rounds do not share a time budget.
@@ -87,16 +87,16 @@ type Holding struct {
 	Until time.Time
 }
 
-// visitKey identifies one visit of a case to a state. The number field is the case's count of visits so far. That is
-// not enough, because reopening a case can repeat a count, so the key also holds the time at which the step's timer
-// started. isSupplied becomes true when the applicant supplies missing documents, which begins a new visit in the same
-// state.
+// visitKey identifies one visit of a case to a state. A new visit begins whenever any field changes.
+//
+// The number field counts the case's visits so far. Reopening a case can repeat a count, so started holds the time at
+// which the step's timer started. The isSupplied field becomes true when the applicant supplies missing documents.
 type visitKey struct {
 	number     int
 	started    int64
 	isSupplied bool
-	// recalled is set if the step was taken back from another office. It is the id of the child case in which that
-	// office was to do the step.
+	// recalled is normally empty. A step can be handed to another office as a child case. If a unit head takes the step
+	// back, recalled is the id of that child case.
 	recalled string
 }
 
@@ -122,7 +122,8 @@ func recallOf(h *history.History, id string) time.Time {
 // visitOf returns the record of a case's visit to its current state, and appends a new record to r.visits if there is
 // none yet. Each call also updates the visit's step, due date and time budget (the working time that it is allowed).
 //
-// The c and m parameters are the case and its procedure at some point in the history.
+// The c and m parameters are the case and its procedure at some point in the history. Visits that were recorded under
+// the oldest rules (journal.FirstRulesEdition) each got the step's whole limit, and are marked wasShownWholeLimit.
 func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 	key := visitKeyOf(c)
 	visit := r.ownVisits[key]
@@ -146,9 +147,9 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 
 	visit.Machine = m
 	visit.State = m.State(c.State)
-	// isRest marks a step that gets whatever remains of the case's total time. That does not apply to a visit that
-	// began in the middle of the step (at splitAt), which has its own due date. Nor does it apply if the total time was
-	// not being counted when the visit began (isOffTimer).
+	// isRest marks a step that has no fixed limit, but gets whatever remains of the case's total time. It is false if
+	// the visit got its own due date in the middle of the step (splitAt is set), or began while the total time was not
+	// being counted (isOffTimer).
 	visit.isRest = getsRestBy(visit.State, c.StepTimer.LimitIndex) && visit.splitAt.IsZero() && !visit.isOffTimer
 	// total is the timer for the applicant's due date. Keep its previous value if it has no due date at present, as
 	// during an unfinished pause.
@@ -161,7 +162,7 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 	// assignee's.
 	if !c.StepTimer.Due.IsZero() && !c.Supplied {
 		visit.Due, visit.allowed = budgetOf(r.history, m, c)
-		if !visit.splitAt.IsZero() { // the time before the split belongs to an earlier visit
+		if !visit.splitAt.IsZero() { // the visit began in the middle of the step, so count only from then
 			from := calendar.Later(visit.splitAt, visit.formerDue)
 			visit.allowed = running(r.history.Calendar, from, calendar.Later(from, visit.Due), c.StepTimer.Pauses)
 		}
@@ -169,12 +170,13 @@ func (r *recorder) visitOf(m *procedure.Machine, c *casefile.Case) *StateVisit {
 	return visit
 }
 
-// followTimer initialises a new visit to a state from the case's step timer. The c parameter is the case at the start
-// of the visit.
+// followTimer copies the facts about a new visit's time limit from the case's timers. The c parameter is the case at
+// the start of the visit. The visit is marked isDated if its limit is a fixed date, and isOffTimer if the timer for the
+// applicant's due date is absent or paused.
 //
-// When a case returns to a step, it may get only the time that its earlier visits left unused. The timer's Balance is
-// then non-zero, and followTimer sets visit.first to the first visit that shares this time. If the visit gets a fresh
-// time limit, visit.first is the visit itself.
+// When a case returns to a step, it may get only the time that its earlier visits left unused. The step timer's Balance
+// is then non-zero, and followTimer sets visit.first to the first visit that shares this time. If the visit gets a
+// fresh time limit, visit.first is the visit itself.
 func (r *recorder) followTimer(visit *StateVisit, c *casefile.Case) {
 	if c.Supplied || c.StepTimer.Limit == (sla.Limit{}) {
 		return
@@ -194,8 +196,8 @@ func (r *recorder) followTimer(visit *StateVisit, c *casefile.Case) {
 			continue
 		}
 		visit.first = earlier.first
-		// The earlier visit began when the step was extended or taken back from another office. Do not total the new
-		// visit with those before that point, so that their overrun is not erased.
+		// The earlier visit got a new due date in the middle of the step, through an extension or when the step was
+		// taken back from another office. Start a new total, so that the added time does not cancel an earlier delay.
 		if !earlier.splitAt.IsZero() {
 			visit.first = visit
 		}
@@ -219,11 +221,10 @@ func (r *recorder) extendsOverdueStep(e *history.Entry, at time.Time) bool {
 // counting its earlier visits. For example, two earlier visits of 5 hours each exceed a limit of 8 hours. The visit
 // parameter is the current visit.
 //
-// Under the engine's current rules, visit.balance records whether the earlier visits exceeded the limit. Journals from
-// an old edition (4) of the rules have no balance. For those, the time of all the visits is added up here, until the
-// given instant.
+// Normally visit.balance has the answer. Journals written by release 0.4.0 have no balance, so the time of all the
+// visits up to the given instant is added up instead.
 func (r *recorder) hasOverrunWithEarlierVisits(visit *StateVisit, at time.Time) bool {
-	if visit.isRest || !visit.splitAt.IsZero() { // such a visit has only a due date, not the step's own limit
+	if visit.isRest || !visit.splitAt.IsZero() { // the visit has a due date, but no fixed amount of time to exceed
 		return false
 	}
 	if !visit.balance.IsZero() {
@@ -284,27 +285,26 @@ func getsRestBy(state *procedure.State, index int) bool {
 	return state != nil && index < len(state.Within.Limits) && state.Within.Limits[index].Limit.IsRest
 }
 
-// budgetOf returns the due date of a case's current step, and the step's time budget in working time. The c and m
+// budgetOf returns the due date of a case's current step, and the working time that the step is allowed. The c and m
 // parameters are the case and its procedure at some point in the history.
 //
-// The budget is what the step's timer allows, with one exception. The timer may allow less than the procedure publishes
-// for the step, as when the steps' times add up to more than the case's total. That is not the assignee's fault, so
-// budgetOf then returns the published time and a due date to match.
+// The results normally come from the step's timer. But the timer may allow less than the time that the procedure states
+// for the step (its published time), as when the steps' times add up to more than the case's total. That is not the
+// assignee's fault, so budgetOf then returns the published time and a due date to match.
 func budgetOf(h *history.History, m *procedure.Machine, c *casefile.Case) (due time.Time, allowed time.Duration) {
 	timer := &c.StepTimer
 	due = h.DueOf(timer)
 
-	// Measure an unchanged due date in the calendar that produced it. A visit that ended on time is not recalculated,
-	// so a day that is later declared closed would otherwise shorten its budget.
+	// A change of calendar does not move the due date of a visit that has already ended on time. If the date has not
+	// moved, measure it in the original calendar, so that a holiday declared later does not shorten the allowed time.
 	cal := h.Calendar
 	if due.Equal(timer.Due) {
 		cal = h.ConfigLog.Calendar(c.Calendar)
 	}
 	allowed = running(cal, timer.Started, due, timer.Pauses)
 
-	// The second result says whether an officer is responsible for the shorter limit, which does not matter here. A
-	// step that gets whatever remains of the case's total time has no published time of its own; setBudget calculates
-	// its budget.
+	// Keep the timer's values if they allow at least the published time. Also keep them for a step that gets whatever
+	// remains of the case's total time, because setBudget handles such a step.
 	published, _ := casefile.PublishedTime(m, c)
 	publishedTime := time.Duration(published.N) * time.Minute
 	if getsRestBy(m.State(c.State), timer.LimitIndex) || publishedTime <= allowed {

@@ -148,8 +148,8 @@ func (x executor) mayBeFollowedFrom(ctx context.Context, sub *submission, earlie
 func (x executor) otherDesksOptions(
 	ctx context.Context, sub *submission, described *presenter.Case,
 ) ([]view.Option, error) {
-	// A desk may not grant access to a confidential case. Refuse that here, because checkOtherDesk assumes that only
-	// auditors try to, and would let it through.
+	// A desk may not grant access to a confidential case. Refuse that here, because checkOtherDesk skips this event so
+	// that auditors from other districts can send it.
 	if sub.cmd.Event == journal.EventAdmit {
 		return nil, x.refuseOtherDesk(sub, onlyDeskTransitions)
 	}

@@ -28,7 +28,10 @@ func (x executor) isInsider(sub *submission) bool {
 }
 
 // prepareBuiltin loads the extra facts that the decider needs for certain built-in events, and stores them in sub. For
-// example, voiding a case as a duplicate requires a lookup of the original case. It does nothing for other events.
+// example, voiding a case as a duplicate requires a lookup of the original case.
+//
+// It loads nothing for another district's front desk or for an external program that acts on its own, because errors
+// from the lookups could reveal details of the case.
 func (x executor) prepareBuiltin(ctx context.Context, sub *submission) error {
 	if !x.isInsider(sub) {
 		return nil

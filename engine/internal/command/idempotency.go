@@ -61,10 +61,9 @@ func (x executor) replay(ctx context.Context, sub *submission, first store.Recor
 func (x executor) checkIsRetry(
 	ctx context.Context, sub *submission, caseID uuid.UUID, first *journal.Entry, private []store.PrivateValue,
 ) error {
-	// If the caller gives a new case a key (its own identifier), the command's id derives from that key. The first
-	// command may then have come from somebody else who chose the same key. The digest tells applicants apart by
-	// Opening.Applicant, but two services (external programs) may use the same value there for different people. So
-	// compare the services too.
+	// When a case is opened with a key (the caller's own identifier), the command's id derives from the key. Two
+	// external services may by chance use the same key and the same applicant id for different people. Their digests
+	// could then match, so compare the services too.
 	hasKey := sub.newCase != nil && sub.newCase.Key != ""
 	if hasKey && sub.cmd.Actor == journal.Applicant && sub.service != nil && first.Service != sub.service.name {
 		return errKeyInUse(sub, sub.newCase.Key)
@@ -75,14 +74,13 @@ func (x executor) checkIsRetry(
 		return nil
 	}
 
-	// Either the content differs, or a value and its salt have been erased. An opening with a key is a conflict either
-	// way, because the first command may be somebody else's.
+	// The digests differ, either because the content differs or because personal values have been erased. If the
+	// opening has a key, report a conflict either way, because the first command may be somebody else's.
 	if hasKey {
 		return errKeyInUse(sub, sub.newCase.Key)
 	}
-	// The digest used fewer salts than the first command had personal values, so some values have been erased and the
-	// commands cannot be compared. Assume a retry, because every caller except the operator has a separate namespace of
-	// ids; see journalledID.
+	// Each personal value has a salt, which is erased with it. If any salt is missing, the commands cannot be compared.
+	// Assume a retry, because callers other than the server's operator cannot use each other's ids; see journalledID.
 	if isPartlyErased := salted != len(record.Commitments(first)); isPartlyErased {
 		return nil
 	}

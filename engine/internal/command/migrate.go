@@ -245,14 +245,15 @@ func (x *migrator) migrateCase(ctx context.Context, stored txn.StoredCase, by st
 		case err != nil:
 			return err
 		case !done.Replayed:
-			// A commit whose outcome is unknown is sent again, and may then be reported as a replay. A replayed result
-			// lacks the case, so use the real result only if it is not a replay.
+			// Use the real result in place of the trial's. The exception is a replayed result, which lacks the updated
+			// case. A replay can occur when a commit with an unknown outcome is sent again.
 			result = presenter.MigrationResult{Entry: &done.RawEntry, After: done.After}
 		}
 	}
 
-	// Migrate a confidential case like any other, but do not count it if it is hidden, because that would reveal its
-	// existence. ActAs limits the operator to what the named administrator may see.
+	// Leave a confidential case out of the response if the responsible administrator may not see it, because even a
+	// count would reveal its existence. ActAs applies that administrator's rights when the caller is the server's
+	// operator.
 	x.Rights.ActAs(by)
 	isHidden, err := x.Rights.IsHidden(ctx, stored.Machine, before)
 	if err != nil {

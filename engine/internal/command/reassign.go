@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Reassignment asks for all open cases of one officer to be given to another officer. See engine.Reassignment for the
-// fields.
+// Reassignment asks for all open cases of the officer From to be given to the officer To. Actor is the unit head who
+// orders it, and only the system's operator must set it. With DryRun, the cases are checked but not changed.
 type Reassignment struct {
 	From, To string
 	Actor    string

@@ -32,17 +32,16 @@ func (x executor) answer(ctx context.Context, sub *submission, cmd *decider.Comm
 func (x executor) acceptedResult(ctx context.Context, sub *submission, cmd *decider.Command, tx *txn.Txn) Result {
 	committed := &tx.Result
 
-	// A time limit has no due date if it ends after the last day of the calendar. The result lists such limits, but log
-	// them too, because a worker of Engine.Work never sees the result.
+	// A time limit has no due date if it ends after the last day of the calendar. The result lists such limits. Log
+	// them too, because nobody reads the result of a command sent by a background worker (Engine.Work).
 	beyondCalendar := committed.After.BeyondCalendar()
 	if len(beyondCalendar) > 0 {
 		x.Config.Log.WarnContext(ctx, "a time limit has no due date, because it ends after the calendar; load a longer calendar",
 			"district", sub.key.District, "case", sub.key.Case.String(), "limits", beyondCalendar)
 	}
 
-	// Correcting the time of receipt can migrate the case to another version of the procedure, which shows as a
-	// different RulesHash. Return the new version then. Client.Migrate also changes the version, but it sets no
-	// cmd.Versions and does not use the returned Machine.
+	// Correcting the time of receipt can migrate the case to another version of the procedure, which changes its
+	// RulesHash. Return the new version then. An explicit migration (Client.Migrate) does not use the returned version.
 	machine := tx.Loaded.Machine
 	if committed.Entry.Correction != nil && committed.After.RulesHash != machine.RulesHash {
 		machine = cmd.Versions.For(committed.Entry.Kind)

@@ -17,21 +17,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// findNumberHolder checks whether a reference number is already in use, when an officer enters it for a result such as
-// a permit. If another case of the same procedure used it this year, findNumberHolder sets sub.numberTakenBy to the
-// case number of that case. It searches the district and any districts merged with it, and ignores cases that are
-// hidden from the caller.
+// findNumberHolder checks whether the reference number that an officer enters for a result, such as a permit, is
+// already in use. If another case of the same procedure used it this year, findNumberHolder sets sub.numberTakenBy to
+// that case's number. The decider then refuses the command unless it gives a reason.
 //
-// The check is meant to catch typing mistakes. It takes no lock, so two concurrent commands can both use the same
-// reference number.
+// The search covers the district and any districts merged with it, but not cases that are hidden from the caller. It is
+// meant to catch typing mistakes and takes no lock, so two concurrent commands can use the same number.
 func (x executor) findNumberHolder(
 	ctx context.Context, sub *submission, machine *procedure.Machine, file *casefile.Case,
 ) error {
 	sub.numberTakenBy = "" // an earlier attempt to commit may have set it
 
 	number := record.NormalResultNumber(sub.input.Text(procedure.ResultNumber))
-	// Warn the head who confirms a correction of the number too. Event is empty when the caller lists all available
-	// actions.
+	// A correction of the number may be waiting for a unit head to confirm it. Check the corrected number then, so that
+	// the head is warned too. Event is empty when the caller lists all available actions.
 	mayConfirm := file.Pending != nil && (sub.cmd.Event == journal.EventConfirm || sub.cmd.Event == "")
 	if number == "" && mayConfirm {
 		number = resultNumberIn(file.Pending.Data)

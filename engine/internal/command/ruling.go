@@ -60,8 +60,8 @@ func parseRuling(values input.Input, zone calendar.Zone) *decider.RulingInput {
 }
 
 // checkRuling validates a ruling, which is a unit head's decision to excuse a period of delay or charge it to a unit.
-// The decider cannot see who held the case in that period, so checkRuling stores any objection in cmd.Ruling.Refusal
-// for it. Other commands are left unchanged.
+// The check needs the case's history, which the decider cannot see. So checkRuling stores any objection in
+// cmd.Ruling.Refusal, and the decider then refuses the command. Other commands are left unchanged.
 //
 // Call checkRuling before every attempt to commit. A commit fails if the journal or the earlier staff records have
 // changed since tx loaded them, so a stored ruling always matches the data that was checked.
@@ -78,9 +78,10 @@ func checkRuling(ctx context.Context, tx *txn.Txn, cmd *decider.Command) error {
 	return nil
 }
 
-// nameWhoMayRule improves the error for an officer who tries to excuse or reassign a period of delay (a ruling) without
-// any authority to do so. The decider can give only a general reason. nameWhoMayRule replaces refusal.Reason with the
-// reason from [checkRuling], which says whose time it is and which head may decide. Other refusals are left unchanged.
+// nameWhoMayRule improves the error for an officer who lacks the authority to make a ruling, which excuses a period of
+// delay or charges it to a unit. The decider can give only a general reason. nameWhoMayRule replaces it with the reason
+// from [checkRuling], which says who is responsible for the period and which unit head may rule. Other refusals are
+// left unchanged.
 func nameWhoMayRule(cmd *decider.Command, refusal *casefile.Refusal) {
 	lacksRight := func(r *casefile.Refusal) bool { return r != nil && r.Code == casefile.CodeNotYours }
 	if cmd.Ruling == nil || !lacksRight(refusal) || !lacksRight(cmd.Ruling.Refusal) {
@@ -88,7 +89,7 @@ func nameWhoMayRule(cmd *decider.Command, refusal *casefile.Refusal) {
 	}
 
 	// Keep the general reason for a substitute, who must be told that only the head in person can rule. Keep it for an
-	// applicant too, who must not see the time breakdown.
+	// applicant too, who must not see who is responsible for each delay.
 	if cmd.For == "" && cmd.Actor != journal.Applicant {
 		refusal.Reason = cmd.Ruling.Refusal.Reason
 	}

@@ -23,8 +23,8 @@ type Adoption struct {
 	From  time.Time `json:"from"`
 	Until time.Time `json:"until,omitzero"`
 	// Districts limits the adoption to these districts and to any district that they merge into. If it is nil, a
-	// procedure version applies to all the province's wards, but not to its departments. A calendar then applies to the
-	// recording district and all its members.
+	// procedure version applies to the province's local districts (wards), but not to its provincial departments. A
+	// calendar with nil Districts applies to the district that recorded it, and to all its members.
 	Districts []string `json:"districts,omitempty"`
 	// IsFaulty means that the adoption was ended because this version is defective. No new case then gets the version,
 	// even if its application was received before Until.

@@ -85,11 +85,12 @@ func (s *State) IsBehind(standardOwner *State, now time.Time) bool {
 	return s.lastCopy.Mark != standardOwner.MarkFor(s.District) || s.lastCopy.HasExpired(now)
 }
 
-// IsBehind reports whether the district has yet to copy a change of configuration from standardOwner. For a member of a
-// province, standardOwner is the province. For an independent district, it is the district itself or its successor, and
-// only the choice of procedure versions and calendars counts.
+// IsBehind reports whether the district's configuration must be updated. The standardOwner parameter describes the
+// district that chooses its procedure versions and calendar. That is its province if it is a member of one, and
+// otherwise the district itself or its successor in a merger.
 //
-// It is like [State.IsBehind], but needs only the metadata of the two districts.
+// The result is true if the owner has made a change that the district has not yet applied, or if a scheduled change has
+// fallen due. It is like [State.IsBehind], but needs only the metadata of the two districts.
 func (m *Metadata) IsBehind(standardOwner *Metadata, now time.Time) bool {
 	mark := standardOwner.Adopted
 	if m.IsMember {
@@ -132,11 +133,12 @@ func (s *State) addCopy(r *Record) (reason i18n.Text) {
 }
 
 // noteStandard tracks changes to the standard, the configuration that a province shares with its member districts. It
-// is called for every record that is applied.
+// is called for every record that is applied. The standard covers the calendar, the choice of procedure versions, the
+// units and roles of the wards (local districts), and who administers and audits them.
 //
 // If the record changes the standard, noteStandard saves the record's position, hash and author, so that the members
 // can tell that they are out of date. If this district joins or leaves a province, or absorbs another district,
-// noteStandard marks its own copy as out of date.
+// noteStandard resets s.lastCopy, so that the district copies its standard afresh.
 func (s *State) noteStandard(r *Record) {
 	kind := organisation.Kind(r.Kind)
 	isOverseer := r.Key == organisation.Administrator || r.Key == organisation.Auditor

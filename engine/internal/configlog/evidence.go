@@ -20,7 +20,7 @@ const (
 	ApprovalKind = "approval"
 	OmissionKind = "omission" // a scheduled district file was dropped, wholly or partly; the key is its id
 	ScheduleKind = "schedule" // changes were scheduled for a date, or removed from the schedule
-	// the calendar is unchanged, but which of its parts are the district's own has changed
+	// the district's own changes to its base calendar were edited, but give the same calendar as before
 	OverridesKind  = "overlay"
 	TitleKind      = "title"      // the district's title changed; the body is the new title
 	WithdrawalKind = "withdrawal" // a version of a procedure was withdrawn as faulty, or reinstated
@@ -131,9 +131,9 @@ func (s *State) addWebhook(r *Record) (reason i18n.Text) {
 		return reason
 	}
 
-	// A webhook is suspended while its author lacks the right to change it. Do not make the officer who removes a
-	// webhook its author. The removal may fail after it has been recorded, and the new author's rights would then end
-	// the suspension.
+	// Deliveries to a webhook are suspended while the officer who last configured it (its author) lacks the necessary
+	// rights. A removal does not change the author, because it can fail after being recorded. The surviving webhook
+	// must not resume under the rights of the officer who tried to remove it.
 	if !webhook.IsRemoved {
 		s.webhooks = append(slices.Clip(s.webhooks), Record{Key: r.Key, By: r.By, At: r.At})
 	}

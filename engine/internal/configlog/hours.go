@@ -42,7 +42,8 @@ func (c HoursChange) Apply(current, next *calendar.Calendar) (*calendar.Calendar
 // parameter gives the new hours, which begin on the day c.From.
 //
 // The result is a new list, oldest first. It holds current.Earlier followed by the outgoing hours, cut off after the
-// day before c.From. If the hours are unchanged, nothing is added.
+// day before c.From. If the hours are unchanged, nothing is added, but a configuration file that states c.From
+// (c.IsStated) corrects the day on which they began.
 func (c HoursChange) earlierHours(current calendar.Data, sessions []calendar.Sessions) []calendar.EarlierSessions {
 	earlier := slices.Clone(current.Earlier)
 	if !sameSessions(current.Sessions, sessions) {
@@ -60,9 +61,9 @@ func (c HoursChange) earlierHours(current calendar.Data, sessions []calendar.Ses
 	last := len(earlier) - 1
 	earlier[last].Until = lastDay
 
-	// The last remaining period has the same hours as the new ones if a change is undone before its first day. Drop
-	// that period, unless the configuration file states c.From. Otherwise, loading that file again would move the end
-	// of an even earlier period to that day.
+	// If a change is undone before its first day, the last period has the same hours as the new ones, and is redundant.
+	// Keep it only if the file states c.From. A second load of that file will set the end of the last period again, and
+	// must not hit the period before it.
 	if !c.IsStated && sameSessions(earlier[last].Sessions, sessions) {
 		return earlier[:last]
 	}
@@ -93,12 +94,12 @@ func sameSessions(a, b []calendar.Sessions) bool {
 	})
 }
 
-// FollowHours merges a change of a province's office hours into the history of one of its districts. The arguments are
-// the district's current calendar, and the province's old and new calendars. The result is the district's new list of
-// past office hours (calendar.Data.Earlier).
+// FollowHours updates a district's record of its past office hours after its province has changed the hours. The member
+// parameter is the district's current calendar. The other two are the province's calendar before and after the change.
+// The result is the district's new list of past office hours (calendar.Data.Earlier).
 //
-// The district keeps its own past hours until the first day on which the province's two calendars differ. From that day
-// on, it uses the hours of the new calendar.
+// For example, if the province changes the hours from 1 June, the district keeps the hours that it had up to 31 May.
+// From 1 June on, it uses the hours of the province's new calendar.
 func FollowHours(member, before, after calendar.Data) []calendar.EarlierSessions {
 	if HasSameHours(member, before) {
 		return after.Earlier

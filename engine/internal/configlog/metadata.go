@@ -17,9 +17,13 @@ import (
 // configuration logs of a whole country would take seconds, and caching them would take too much memory. Metadata
 // values are shared, and must not be modified.
 //
-// Continues lists the districts that were merged into this one, and ContinuedBy names the district that this one was
-// merged into. HasLeft means that the district was relocated to another database. IsMember means that it takes its
-// configuration from its province.
+//   - Continues lists the districts that were merged into this one.
+//   - ContinuedBy names the district that this one was merged into.
+//   - ApplyOnline means that applicants can apply on the server's public web pages.
+//   - OnlyOversees means that the district supervises others and runs no procedures.
+//   - IsDepartment means that it is an office above the lowest level of government.
+//   - HasLeft means that it was relocated to another database.
+//   - IsMember means that it takes its configuration from its province.
 type Metadata struct {
 	District string `json:"district"`
 	// Title is the district's display name.
@@ -50,8 +54,7 @@ type Metadata struct {
 	Copy     Copy `json:"copy,omitzero"`
 	// DecidedUntil is the time up to which the calendar's holidays are officially decided.
 	DecidedUntil time.Time `json:"decided_until,omitzero"`
-	// LastLoss is the time of the latest epoch, such as a restore, that may have lost data. It is zero if there is
-	// none.
+	// LastLoss is the time of the latest restore or other break that may have lost data. It is zero if there is none.
 	LastLoss time.Time `json:"last_loss,omitzero"`
 	// UnapprovedSince is the time of a break, such as a restore, that still awaits an administrator's approval. It is
 	// zero if there is none.

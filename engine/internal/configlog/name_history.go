@@ -76,8 +76,8 @@ func commitsTo(records []naming, commitment string) bool {
 // time. The configuration log holds only hashes of names, so the caller supplies the officer's stored names. NameAt
 // returns "" if none of them applies, for example after an erasure.
 //
-// An officer may have acted before their name was recorded, so the oldest name also applies to earlier times. It does
-// not reach back past a departure or an erasure, because the id may then have belonged to somebody else.
+// An officer may have acted before their name was recorded, so the oldest name also applies to earlier times. That does
+// not hold if the officer left or the name was erased in between, because the id may have passed to somebody else.
 func (s *State) NameAt(officer string, stored NameHistory, at time.Time) string {
 	records := s.namings[officer]
 	split, _ := slices.BinarySearchFunc(records, at, func(r naming, at time.Time) int { return r.at.Compare(at) })
@@ -91,12 +91,12 @@ func (s *State) NameAt(officer string, stored NameHistory, at time.Time) string 
 			return name
 		}
 
-		// The name in force was erased or is not stored. The loop below may use a later name instead, but only if the
-		// officer did not leave in between, because the id may have gone to somebody else. The officer may have left
-		// even before the given time, so look for a departure from this record on.
+		// The name in force was erased or is not stored. The loop below may use a later name instead, unless the
+		// officer left between the two records.
 		since = inForce.at
 	}
-	// The caller may have read the stored names just before a rename. Use the newest name that it has.
+	// The caller may have read the stored names just before a rename, and so lack the name in force. If its newest name
+	// was recorded before the given time, use that.
 	if commitsTo(earlier, stored.last) {
 		return stored.names[stored.last]
 	}

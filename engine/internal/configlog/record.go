@@ -52,8 +52,8 @@ type Record struct {
 	Body string
 	// Virtual is set in a district's first record if its database has a virtual (simulated) clock.
 	Virtual bool
-	// Overrides is set only in a calendar record. It describes in JSON which parts of the calendar are the district's
-	// own, so that the district's file can be reconstructed.
+	// Overrides is set only in a calendar record. It describes in JSON what the district has changed in its base
+	// calendar, such as extra days off, so that the district's configuration file can be reconstructed.
 	Overrides string
 	// Title is the district's initial title in JSON. It is set only in the first record; later titles have records of
 	// TitleKind.

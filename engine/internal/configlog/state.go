@@ -49,17 +49,20 @@ type State struct {
 	epochs        []Epoch              // oldest first
 	approval      int64                // the position of the latest record of ApprovalKind, or 0
 	webhooks      []Record             // oldest first; only Key, By and At are set
-	hasLists      bool
-	names         Names               // the commitments of the current names
-	namings       map[string][]naming // each officer's name changes, oldest first
+	// hasLists is true if the log mentions cases that release 0.4.0 imported from other systems.
+	hasLists bool
+	names    Names               // salted hashes of the officers' current names
+	namings  map[string][]naming // each officer's name changes, oldest first
 
-	withdrawals      []Withdrawal
-	schedule         Schedule
-	overrides        string // Record.Overrides of the latest calendar
+	withdrawals []Withdrawal
+	schedule    Schedule
+	overrides   string // the district's own changes to the latest calendar; see Record.Overrides
+	// headBeforeEpochs is like Head, but ignores the records of restores and other breaks.
 	headBeforeEpochs [32]byte
 
-	// A province shares one configuration, its "standard", with its member districts. These fields track the standard
-	// that this district defines, and what it has copied from the standard that it follows.
+	// A province shares one configuration, its "standard", with its member districts. The first three lines describe
+	// the standard that this district defines: its dated choices of versions, its latest changes and their authors. The
+	// last two describe what this district has copied from the standard that it follows.
 	adoptions                 map[string][]Adoption // by procedure name, or BaseCalendar
 	standardMark, adoptedMark Mark
 	standardBy, wardsBy       string
@@ -134,8 +137,9 @@ func (s *State) With(records []Record) (*State, error) {
 	return &next, nil
 }
 
-// fold verifies configuration records that all have the same time, and applies them to s in place. On failure it
-// returns a *canonical.ChainError, and s may be partly modified.
+// fold verifies configuration records that all have the same time, and applies them to s in place. Changes to the
+// organisation (facts), such as to its units and officers, are added to s.Timeline together. On failure fold returns a
+// *canonical.ChainError, and s may be partly modified.
 func (s *State) fold(records []Record) error {
 	var facts []organisation.Fact
 	var factPositions []int64
@@ -159,8 +163,8 @@ func (s *State) fold(records []Record) error {
 		s.advanceTo(rec)
 	}
 
-	// Some records, such as the issue of a token, are mere evidence and affect no case. If there are no others, the
-	// timeline needs no new change.
+	// Some records only document an act, such as the issue of a token, and affect no case. If all the records are of
+	// that sort, just move the timeline's position forward.
 	firstPosition := records[0].Position
 	if onlyEvidence := s.Changed < firstPosition; onlyEvidence {
 		s.Timeline = s.Timeline.WithPosition(s.Position, s.At)
@@ -169,7 +173,7 @@ func (s *State) fold(records []Record) error {
 
 	timeline, err := s.Timeline.With(s.Position, s.At, s.Zone(), facts)
 	if err != nil {
-		// Report the record of the fact that the error identifies. If it identifies none, report the first record.
+		// Blame the record whose change the timeline rejected, or the first record if the error does not say.
 		faulty := firstPosition
 		if changeErr, ok := errors.AsType[*organisation.ChangeError](err); ok {
 			faulty = factPositions[changeErr.Index]

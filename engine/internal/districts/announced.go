@@ -20,11 +20,11 @@ const fixedHolidayYears = 4
 // checkAnnounced validates a district file that lists the official days off for a year. Such a list replaces the
 // provisional days off in the shared calendar, so a forgotten holiday would silently become a working day.
 //
-// A missing holiday is an error when the year is first announced. After that it is only a warning, so that an abolished
-// holiday can be removed. A holiday that seems to have moved also causes a warning. Warnings are added to
-// file.warnings.
+// A missing holiday is an error the first time that the district loads a list for that year. Later it is only a
+// warning, so that an abolished holiday can be removed. A holiday that seems to have moved also causes a warning.
+// Warnings are added to file.warnings.
 //
-// The local and adopted parameters are used to find the shared calendar; see baseCalendar.
+// The local and adopted parameters are passed to baseCalendar, which finds the shared calendar.
 func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopted *calendar.Data) error {
 	if len(file.Announced) == 0 {
 		return nil
@@ -56,7 +56,8 @@ func (svc *Service) checkAnnounced(file *checkedFile, local source.Lookup, adopt
 	message := i18n.T("the announced days off replace the proposed ones, but the list lacks %s; list every day off of the year, including the statutory holidays",
 		joinDates(dropped))
 	diag := file.Warning("announced", message)
-	// If the file was scheduled earlier, it was accepted then, so a missing holiday stays a warning.
+	// Make this an error if the district has no calendar yet, or if a missing holiday's year is still provisional
+	// there. A file that was scheduled in advance was accepted then, so it gets only the warning.
 	if file.opts.plannedFor == 0 {
 		diag.Warning = inForce != nil && !slices.ContainsFunc(dropped, inForce.Provisional)
 	}

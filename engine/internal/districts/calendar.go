@@ -18,10 +18,10 @@ import (
 
 // standardCalendar returns the calendar that a district gets by adopting (switching to) a shared base calendar. The
 // state parameter is the district's configuration. The district's own hours and closures are applied on top of the
-// base, and the second result records how the calendar was built. If the adoption has no calendar, the district's
+// base, and the second result records the base and these overrides. If the adoption has no calendar, the district's
 // current calendar is returned.
 //
-// New office hours apply from the first day that had not begun at adoption.From, even if they are recorded later.
+// New office hours start at the first midnight at or after adoption.From. Earlier days keep their old hours.
 func standardCalendar(state *configlog.State, adoption configlog.Adoption) (*calendar.Calendar, keptOverrides, error) {
 	kept, err := overridesOf(state)
 	if err != nil {
@@ -137,11 +137,11 @@ func keepEarlierHours(
 }
 
 // calendarFor returns the calendar that a district gets if the district file f is loaded now. The second result records
-// the base calendar and overrides from which it was built. Days before the change keep their earlier office hours. The
-// file may state the date of the change in SessionsFrom.
+// the base calendar and overrides from which it was built. The state parameter is the configuration of the district to
+// update: the file's own district, or one that is merged into it.
 //
-// The state parameter is the configuration of the district to update. That is the file's own district, or a district
-// that is merged into it.
+// New office hours normally start on the date in f.SessionsFrom, or else when the file takes effect. Earlier days keep
+// their old hours.
 func (f *checkedFile) calendarFor(state *configlog.State, now time.Time) (*calendar.Calendar, keptOverrides, error) {
 	cal, kept, err := f.withOwnPast(state, now)
 	if err != nil {
@@ -323,11 +323,10 @@ func withOverrides(base *calendar.Data, o calendar.Overrides) (*calendar.Calenda
 
 // overruledCalendar warns the author of a district file that the calendar in the file will be ignored. That happens if
 // a calendar was put in force (adopted) for the district separately, because an adoption takes precedence over the
-// file.
+// file. The base parameter is the adopted calendar, or nil if there is none.
 //
-// It warns if the file names a different calendar, or comes with a modified copy that is not an older edition. The base
-// parameter is the adopted calendar, or nil if there is none. The local function reads the files that came with the
-// district file.
+// It warns if the file names another calendar. It also warns if the file comes with a differing copy of the adopted
+// calendar, unless that copy is an older edition. The local function reads the files that came with the district file.
 func overruledCalendar(
 	file source.DistrictFile, local source.Lookup, base *calendar.Data,
 ) (warnings source.Diagnostics) {
@@ -340,7 +339,7 @@ func overruledCalendar(
 		beside, _ = source.Calendar(file.Calendar, text) // this calendar will not be used, so its errors do not matter
 	}
 
-	// An earlier edition needs no warning, because it is just what the adoption has replaced.
+	// A copy of an older edition needs no warning, because the adoption was meant to replace it.
 	namesAnother := file.Calendar != base.Name
 	bringsUpdate := beside != nil && beside.Data().Edition >= base.Edition && beside.JSON() != jsonOf(base)
 	if namesAnother || bringsUpdate {

@@ -14,8 +14,8 @@ import (
 // district uses the new calendar from the merger on, but keeps its own earlier closures and worked days. For example, a
 // day on which a storm closed only that district stays closed, so that its cases' due dates do not move.
 //
-// The dates to keep are determined once, at the merger, and are saved in Overrides.Fixed for later loads. The second
-// result holds them, and records how the calendar was built.
+// The second result records how the calendar was built. Its Overrides.Fixed lists the dates to keep, which are
+// determined at the merger and reused by later loads.
 //
 // The state parameter is the merged district's configuration log. If it is the log of the file's own district,
 // f.calendar is returned unchanged.
@@ -51,16 +51,15 @@ func (f *checkedFile) withOwnPast(state *configlog.State, now time.Time) (*calen
 	kept.Overrides.Closures = withOwn(kept.Overrides.Closures, own.Data().Closures, isOwnClosure)
 	kept.Overrides.Worked = withOwn(kept.Overrides.Worked, own.Data().Worked, isOwnWorked)
 	kept.Version = cal.Version()
-	if f.opts.KeepsRules { // cal.Version() then includes past office hours, but kept.Version must not
+	if f.opts.KeepsRules { // cal then includes earlier office hours, which kept.Version must exclude
 		kept.Version = recorded.Version
 	}
 	return cal, kept, nil
 }
 
-// withOwn lets a merged district keep some of its own closures or worked days when it takes on its successor's
-// calendar. The shared parameter lists the successor's days, and the own parameter lists the merged district's days.
-// The isOwn function reports whether the merged district's list is the one that counts for a day. The result is a new
-// slice, with the shared days first.
+// withOwn combines two lists of calendar days, such as closures, for a district that is merged into another. The shared
+// parameter is the successor's list, and the own parameter is the merged district's list. The result is a new slice. It
+// has the days in shared for which isOwn is false, followed by the days in own for which isOwn is true.
 func withOwn[T any](shared, own []T, isOwn func(T) bool) []T {
 	days := slices.DeleteFunc(slices.Clone(shared), isOwn)
 	for _, day := range own {

@@ -19,7 +19,8 @@ import (
 // It returns ErrDenied if the file adds or removes "wards". Unless the district is a member of a province, it also
 // refuses a change to the other two keys. The operator and administrators of all districts are not restricted.
 func (o *organisations) checkCentralKeys(file *checkedFile) error {
-	// A scheduled file passed this check when it was scheduled, and only the changes that it made then are applied.
+	// IsAlone is set only if the author is a local administrator. A scheduled file (plannedFor) passed this check when
+	// it was scheduled, and only the changes that it made then are applied.
 	if !file.opts.IsAlone || file.opts.plannedFor != 0 {
 		return nil
 	}

@@ -97,12 +97,12 @@ func delegatedUnits(overseers map[string][]string, districts []string) map[strin
 	return units
 }
 
-// delegates returns the officers who audit or administer another district on its request. That district names units of
-// org for each role, and unitsByRole lists those units. An officer is a delegate if they have the same role in such a
-// unit, or in the unit that has replaced it.
+// delegates returns the officers of one district who audit or administer a second district, with their logins. The org
+// parameter is the first district's organisation. The unitsByRole map lists the units of org to which the second
+// district has delegated each role. An officer is a delegate if they have that role in such a unit, or in the unit that
+// has replaced it.
 //
-// The values in the result are the officers' logins. They come from the people map, which may be nil if logins are not
-// needed.
+// The logins come from the people map, which may be nil if they are not needed.
 func delegates(
 	unitsByRole map[string][]string, org *organisation.View, people map[string]organisation.Person,
 ) map[delegate]string {
@@ -165,14 +165,14 @@ func (o *organisations) checkDelegation(file *organisation.File, by string) erro
 	return errmap.Wrap(o.err)
 }
 
-// checkGrants lets only the operator change which outside units audit or administer a district. It returns ErrDenied if
-// anybody else's district file gives either role to a unit of another district, or takes it away. The file must already
-// be validated.
+// checkGrants lets only the operator (who runs the server) change which outside units audit or administer a district.
+// It returns ErrDenied if anybody else's district file gives either role to a unit of another district, or takes it
+// away. The file must already be validated.
 //
 // Assignments that a district copies from its province are not checked, because the file's author did not choose them.
 func (o *organisations) checkGrants(file *checkedFile) error {
-	// Skip the check for the first file of an independent district. Only the operator can load such a file, even if it
-	// names an officer as its author.
+	// Skip the check for the first file of an independent district, which only the operator can load. Also skip it for
+	// a preview of a scheduled file (isForecast), which includes other people's changes.
 	isFirstFile := file.before == nil && file.Membership == nil && len(file.Continues) == 0
 	if file.opts.By == configlog.CommandLine || isFirstFile || file.opts.isForecast {
 		return nil

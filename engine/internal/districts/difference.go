@@ -64,11 +64,12 @@ type difference struct {
 	err                     error          // the first error from adding to the batch
 }
 
-// add appends configuration records to d.batch, and saves the first error in d.err. The by parameter is the author of
-// the change that is being copied. If a province's officer made the change, the records name that officer as
-// "province:officer".
+// add appends records to d.batch, the pending changes to a district's configuration log, and saves the first error in
+// d.err. The records copy a change from d.standardOwner, which is usually the district's province. The by parameter is
+// the author of the original change.
 func (d *difference) add(by string, records ...configlog.Record) {
-	// In another district's log, a plain id would mean one of that district's own officers.
+	// Write an officer of another district as "district:officer". A plain id would mean one of this district's own
+	// officers.
 	isStandardOwnersOfficer := by != configlog.CommandLine && !strings.Contains(by, ":")
 	if isStandardOwnersOfficer && d.standardOwner.District != d.district.District {
 		by = d.standardOwner.District + ":" + by
@@ -121,8 +122,10 @@ func (d *difference) hasJustMerged() bool {
 }
 
 // isNewMember reports whether the district was created as a member of a province, and is now copying the province's
-// configuration for the first time. Such a district needs the province's whole history of procedure versions, and not
-// just the recent changes.
+// configuration for the first time. Such a district needs the province's whole history of procedure versions.
+//
+// Until a district has copied anything, Copy().Position is 0, and Copy().At is when the district was created, joined
+// the province or absorbed another district.
 func (d *difference) isNewMember() bool {
 	last := d.district.Copy()
 	began := d.district.Timeline.NextChange(time.Time{})
@@ -191,8 +194,9 @@ func (d *difference) addMembership() {
 	}
 }
 
-// followMissedUnits replays the changes that a province has made to its prescribed units since a district last copied
-// them. It applies each change to the district's file, oldest first.
+// followMissedUnits updates the units in a member district's file. A province defines units that its members must have.
+// followMissedUnits applies, oldest first, each change to those units since the district was last synchronised with the
+// province.
 //
 // Applying only the latest state is not enough. An earlier change may have dissolved a unit and named its successor,
 // and the latest state need not mention that unit.

@@ -63,9 +63,11 @@ func (svc *Service) Logs(ctx context.Context, district string) ([]string, error)
 	return append([]string{district}, state.Timeline.Latest().Continues()...), nil
 }
 
-// logsOfUnknown returns the districts to search for cases when the requested district does not exist. A query about the
-// past may name a district that a merger created later; the result is then the merged districts that existed at the
-// query's time. Otherwise the result is just the requested district.
+// logsOfUnknown returns the districts to search for cases when the requested district does not exist. Usually the
+// result is just that district.
+//
+// If svc answers a query about the past (svc.Present is set), a merger may have created the district since then. The
+// result is then the merged districts that existed at the query's time.
 func (svc *Service) logsOfUnknown(ctx context.Context, district string) ([]string, error) {
 	if svc.Present == nil {
 		return []string{district}, nil
@@ -81,8 +83,9 @@ func (svc *Service) logsOfUnknown(ctx context.Context, district string) ([]strin
 	return []string{district}, nil
 }
 
-// ExistingDistricts removes from a list of district ids the districts that did not exist yet at the time that a query
-// asks about. It modifies the slice in place. For a query about the present, the list is returned unchanged.
+// ExistingDistricts filters a list of district ids for a query about a past time, removing the districts that did not
+// exist yet. It modifies the slice in place. If svc shows the present (svc.Present is nil), the list is returned
+// unchanged.
 func (svc *Service) ExistingDistricts(ctx context.Context, districts []string) []string {
 	if svc.Present == nil {
 		return districts

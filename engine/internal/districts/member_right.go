@@ -13,7 +13,8 @@ import (
 
 // checkMemberRights limits what a member of a province can change by itself. It returns ErrDenied if a validated
 // district file changes anything other than the member's units (with their staff) and staff leave, unless the author
-// administers the province.
+// administers the province. It does not restrict the operator's command line, or a preview of a scheduled file
+// (isForecast).
 //
 // No other code enforces this rule. Every form and command that changes a member does so by loading a file, and a
 // scheduled file is checked again on its date.

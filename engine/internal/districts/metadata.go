@@ -17,8 +17,8 @@ import (
 // ListMetadata returns the metadata (a small summary of the configuration) of the given districts, in the same order.
 // If some districts cannot be read, it returns the others together with an error.
 //
-// If svc serves a query about the past, the metadata describes that time, and districts that did not exist yet are
-// omitted. An error then comes without any metadata.
+// If svc answers a query about the past, svc.Present is the service for today's data. The metadata then describes the
+// query's time, districts that did not exist yet are omitted, and there are no partial results.
 func (svc *Service) ListMetadata(ctx context.Context, districts []store.District) ([]*configlog.Metadata, error) {
 	if svc.Present == nil {
 		all, err := svc.Node.Districts.ListMetadata(ctx, districts)

@@ -76,14 +76,16 @@ func (svc *Service) AppendWithNames(
 	return svc.appendWithNames(ctx, district, people, by, changes, *svc.config.Hooks)
 }
 
-// appendWithNames implements [Service.AppendWithNames]: it appends records to a district's configuration log, and
-// stores the given officers' names. The hooks parameter lists the plugins to notify of changed names, and may be nil. A
-// plugin can return further items to store with the names, such as a security alert.
+// appendWithNames implements [Service.AppendWithNames]. It appends records to a district's configuration log, together
+// with salted hashes of the given officers' names. It then stores the names themselves outside the log.
+//
+// The hooks parameter lists the plugins to notify of changed names, and may be nil. A plugin can return further items
+// to store with the names, such as a security alert.
 func (svc *Service) appendWithNames(
 	ctx context.Context, district string, people map[string]organisation.Person, by string,
 	changes func(*configlog.State, time.Time) ([]configlog.Record, error), hooks plugin.List,
 ) (configLogUpdate, error) {
-	// Each retry overwrites these, so they always match the hashes that were finally recorded.
+	// The append may be retried. Each attempt overwrites these items, so they match the hashes that end up in the log.
 	var nameItems, hookItems []store.Item
 	changesWithNames := func(state *configlog.State, now time.Time) ([]configlog.Record, error) {
 		records, err := changes(state, now)

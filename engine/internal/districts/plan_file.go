@@ -258,11 +258,12 @@ func (p *Plan) fileWith(text []byte) source.File {
 	return source.File{Name: p.Name, Text: text, Beside: p.lookup}
 }
 
-// options returns the options for loading a scheduled configuration file.
+// options returns the options for loading a plan (a scheduled configuration file).
 //
-// If the plan has a Base, its changes were merged into the district's configuration before the load. The position
-// parameter is the number of the last configuration record that this merge saw, so that the load detects a concurrent
-// change. Pass 0 for a preview, or if the plan creates the district.
+// Before the load, the caller normally merges the plan's changes into the district's current configuration. The
+// position parameter is the number of the last configuration record that this merge saw, so that the load detects a
+// concurrent change. Pass 0 if the load is only a preview (isForecast), or if the plan creates the district (p.Base is
+// nil).
 func (p *Plan) options(position int64) LoadOptions {
 	opts := LoadOptions{By: p.By, IsAlone: p.IsAlone, Position: position, plannedFor: p.Date()}
 	opts.isMerged = p.Base != nil
@@ -378,10 +379,11 @@ func (l *Loaded) warnOfPlan(p *Plan, message i18n.Text) {
 
 // plansFailedUntil returns the cut-off time for discarding a district's overdue plans (scheduled configuration
 // changes). It is called before a new configuration file is applied, because that file replaces the plans that keep
-// failing. The result is now if the overdue plans may be discarded, and the zero time if they must be kept.
+// failing.
 //
-// A real load has just tried to apply the overdue plans, so any that remain have failed. A dry run has not tried, so it
-// validates the plans instead, and keeps them all if any is valid.
+// A real load has just tried to apply the overdue plans, so any that remain have failed, and the cut-off is the current
+// time. A dry run has not tried, so it validates the plans instead. If any is valid, the result is the zero time, which
+// keeps them all.
 func (svc *Service) plansFailedUntil(ctx context.Context, district string, now time.Time) (time.Time, error) {
 	if !svc.IsRehearsal {
 		return now, nil
@@ -447,14 +449,14 @@ func (svc *Service) reviewPlans(ctx context.Context, loaded *Loaded, failedUntil
 }
 
 // previewPlans checks whether a district's future plans (scheduled configuration changes) still fit after a new
-// configuration file is loaded or scheduled. It applies the plans in date order, in memory only. Each plan that would
-// fail, or that conflicts with the new file, adds a warning to the load's result.
+// configuration file is loaded or scheduled. It applies the plans in date order, in memory only. It adds a warning to
+// loaded for each plan that would fail, or that changes the same settings as the new file (a conflict).
 //
-// The file parameter is the configuration from which the preview starts, and includes the new file if that has been
-// applied already. The before parameter is the configuration without the new file, or nil if that is unknown.
+// The file parameter is the district's current configuration. The before parameter is the configuration without the new
+// file, or nil if that is unknown.
 //
-// If the new file is being scheduled, the added parameter is its plan; otherwise it is nil. If there are other future
-// plans, the added plan is previewed with them, and its conflicts with the earlier ones are saved in added.Overrides.
+// If the new file is being scheduled, the added parameter is its plan; otherwise it is nil. That plan is previewed with
+// the others, and its conflicts with earlier plans are saved in added.Overrides.
 func (svc *Service) previewPlans(
 	ctx context.Context, loaded *Loaded, before, file *organisation.File, added *Plan, now time.Time,
 ) error {
@@ -480,10 +482,10 @@ func (svc *Service) previewPlans(
 	// about an existing conflict only if the new file changes the setting concerned.
 	for i := range plans {
 		plan := &plans[i]
-		var known []i18n.Text // old conflicts, in settings that the new file does not change
+		var known []i18n.Text // conflicts that are not caused by the new file
 		if isAdded(plan) {
-			// A plan wins the conflicts of which its author was warned, and Overrides lists those. The warning for
-			// these conflicts is added below.
+			// The author is warned below of this plan's conflicts. Save them in Overrides, so that the plan's values
+			// take precedence in those settings on its date.
 			plan = added
 			_, plan.Overrides, _ = plan.AppliedTo(file) // previewPlan returns the same error below
 		} else if before != nil {
@@ -602,9 +604,9 @@ func (svc *Service) previewPlan(
 	}
 	text := source.FormatDistrict(after)
 
-	// The result is best validated by a dry run, which starts from today's configuration log. That is impossible if an
-	// earlier plan removes a unit, because today's log does not say which unit takes over. In that case, validate the
-	// file by itself. The state is nil if the district does not exist yet.
+	// Normally the merged file is validated by a dry run on today's configuration log, which is nil for a new district.
+	// If an earlier plan removes a unit, though, that log does not say which unit takes over. Then validate only the
+	// file's text.
 	state := svc.Node.ConfigLogs.Cached(plan.District)
 	isRemoved := func(u organisation.Unit) bool { return before.Unit(u.ID) == nil }
 	if state != nil && slices.ContainsFunc(state.Timeline.Latest().Units(), isRemoved) {

@@ -73,7 +73,8 @@ func (svc *Service) differences(ctx context.Context) func(*configlog.State, time
 // own log or, after a merger, its successor's. The read function fetches another district's log, and gets a timeout of
 // one second.
 //
-// The result is nil if the two districts are not in the same database, as after a relocation.
+// The result is nil if the district has been relocated to another database, or if its province or successor is not in
+// this database.
 func (svc *Service) standardOwnerOf(
 	ctx context.Context, district *configlog.State, read directory.ConfigLogReader,
 ) (*configlog.State, error) {
@@ -137,9 +138,9 @@ func (svc *Service) CatchUp(ctx context.Context, district string, now time.Time)
 	return calendar.Later(now, state.ChangedAt.Add(calendar.Tick))
 }
 
-// catchUpLineage is called before a district's configuration file is applied. It brings the district, and every
-// district merged into it, up to date with shared configuration such as their province's. A merger keeps each
-// district's past as it is, so changes that had not been copied by then would be missing from that past.
+// catchUpLineage brings a file's district, and every district merged into it, up to date with shared configuration such
+// as their province's. It is called before the file is applied. The file may merge districts, and after a merger a
+// district can no longer copy the changes that it missed before.
 func (svc *Service) catchUpLineage(ctx context.Context, file *organisation.File, now time.Time) {
 	orgs := &organisations{service: svc, ctx: ctx}
 	for _, district := range append([]string{file.District}, orgs.allContinued(file)...) {

@@ -69,12 +69,12 @@ func (file *checkedFile) followRenamedRoles(known []*procedure.Machine) (warning
 	return warnings
 }
 
-// InheritedBindings suggests units for a procedure's new roles, based on the old roles that they replace. It is for
-// built-in procedures whose roles were renamed after release 0.5.0. The wards parameter holds a province's role
-// assignments for its local districts; if it is nil, so is the result.
+// InheritedBindings suggests units for the roles of a built-in procedure that were renamed after release 0.5.0. A new
+// role gets the units of the old role that it replaces. The wards parameter holds a province's role assignments for its
+// local districts; if it is nil, so is the result.
 //
-// The map is keyed by body: the department that follows "@" in a role's name. For example, "officer@van_phong" replaces
-// "civil_status", so the key "van_phong" gets the units of "civil_status".
+// The map is keyed by department, the part of the new role's name after "@". For example, "officer@van_phong" (an
+// officer of the general office) replaces "civil_status", so the key "van_phong" gets the units of "civil_status".
 func InheritedBindings(wards *organisation.Wards, m *procedure.Machine) map[string][]string {
 	if wards == nil {
 		return nil
@@ -129,11 +129,11 @@ func (r renamedRole) appliesTo(m *procedure.Machine) bool {
 }
 
 // passOn upgrades a district's configuration file that uses a role which has been renamed. It gives the new roles
-// (r.successors) the units and officers of the old role (r.former), and reports whether it changed the file. The units
-// are assigned for only one procedure, whose section of the file is the entry parameter.
+// (r.successors) the units and officers of the old role (r.former), and reports whether it changed the file. The entry
+// parameter is one procedure's section of the file, and the units are assigned for that procedure only.
 //
 // A new role is skipped if the file already assigns units to it, or to its body (the department after "@" in its name).
-// Otherwise the old role's officers could gain a role, such as signer, in other procedures too.
+// Other procedures may use that assignment, and the old role's officers must not gain rights in them.
 func (r renamedRole) passOn(file *organisation.File, entry *organisation.Procedure) (isChanged bool) {
 	unitsOf := func(role string) []string {
 		for _, binding := range slices.Concat(entry.Roles, file.Roles) {

@@ -17,8 +17,8 @@ import (
 // the due date is ever brought forward, the sooner date counts as the original.
 type OriginalDue struct {
 	Due time.Time
-	// Status says whether the date was met. It is "" if the case was promptly transferred to another district, which is
-	// then responsible for the date.
+	// Status says whether the date was met. It is "" if the case was transferred to another district early enough for
+	// that district to become responsible for the date.
 	Status        casefile.OriginalDueStatus
 	Postponements []Postponement
 }
@@ -86,15 +86,12 @@ func (h *History) OriginalDueStatus() casefile.OriginalDueStatus {
 	return ""
 }
 
-// CountedOriginalDue returns [History.OriginalDueStatus] for use in statistics, or "" if the status must not be counted
-// for this case. An application that was transferred between districts has a case in each of them, and must not be
-// counted twice.
+// CountedOriginalDue says, for statistics, whether the office met the due date that the applicant was first given. It
+// returns [History.OriginalDueStatus], or "" if statistics must skip this case.
 //
-// The status "late" counts in the first case that was already late when it was transferred. If there is none, it counts
-// in the last case.
-//
-// Any other status counts in the case that is responsible for the original due date. That is the case that gave the
-// date, but a prompt transfer passes the responsibility on to the next case.
+// An application that is transferred between districts has a case in each, but must count only once. Normally the last
+// case counts. The status "late" counts instead in the first case that was already late when transferred. Any other
+// status counts in the first case that was transferred too late for the receiver to be held to the date.
 func (h *History) CountedOriginalDue() casefile.OriginalDueStatus {
 	status := h.OriginalDueStatus()
 	countsHere := h.Case.AnswersForOriginalDue()
@@ -125,8 +122,8 @@ func (h *History) TimeGainedAsChild() (gain time.Duration) {
 			continue
 		}
 
-		// The second result stands for any time that the work took after the legal due date. That happens if the timer
-		// has not resumed since a wait, so that the date does not include the wait yet.
+		// Count any work after the legal due date as a last postponement. Such work is not late if the timer is paused,
+		// because a pause extends the date only once the timer resumes.
 		end, last := h.endOfWork(timer)
 		last.Time = h.Calendar.Between(given.LegalDate(), end)
 
@@ -168,8 +165,8 @@ func (p *OriginalDue) precedes(other *OriginalDue) bool {
 // The given parameter records the original date and its postponements. The timer is nil if the date was inherited from
 // an earlier case, and the timer has not started in this case.
 //
-// The status is "" if the case was transferred to another district promptly and in time, because that district is then
-// responsible for the date.
+// A case that is transferred soon after receipt passes the responsibility for the date to the receiving district. Its
+// status is then "", unless it had already missed a due date.
 func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) *OriginalDue {
 	legal := given.LegalDate()
 	end, last := h.endOfWork(timer)
@@ -199,8 +196,8 @@ func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) 
 	case last.IsAll:
 		last.Time = cal.Between(h.Case.Received(), calendar.Later(legal, end))
 		promise.Postponements = append(promise.Postponements, last)
-	// The work went on after the legal due date, yet is not late. The timer has not resumed since a wait, so the date
-	// does not include that wait. Add the difference as a last postponement.
+	// The work went past the legal due date without being late. This happens when the timer is paused, because a pause
+	// extends the date only once the timer resumes. List the overrun as a last postponement.
 	case end.After(legal) && !isLate:
 		last.Time = cal.Between(legal, end)
 		last.AttestedBy = cmp.Or(given.NextAttester, last.AttestedBy)
@@ -234,12 +231,13 @@ func (h *History) inheritedDate(timer string) time.Time {
 	return time.Time{}
 }
 
-// wasRestartedByPromptTransfer reports whether the timer started afresh because the case was transferred from another
-// district soon after the application was received. The procedure allows the time that such a restart gains. If there
-// were several transfers, all of them must have been prompt.
+// wasRestartedByPromptTransfer reports whether the timer started again from zero when the case arrived by a prompt
+// transfer. A transfer between districts is prompt if it comes soon after the application was received. The restart
+// postpones the due date, but counts as allowed by the procedure. If there were several transfers, all must have been
+// prompt.
 //
-// The result is false if the application was filed again after an earlier one had ended. Its due date may then have
-// moved for other reasons too.
+// The result is false if the application was filed again after an earlier one had ended, because its due date may then
+// have moved for other reasons too.
 func (h *History) wasRestartedByPromptTransfer(timer *sla.Timer) bool {
 	c := h.Case
 	isPrompt := c.CameByTransfer() && c.Origin.Case != "" && !c.Origin.HadOriginalDue
@@ -250,9 +248,9 @@ func (h *History) wasRestartedByPromptTransfer(timer *sla.Timer) bool {
 // postponementsOf converts the recorded moves of a timer's legal due date into a list of [Postponement] values. It
 // measures each move in working time, using the given calendar.
 //
-// Some procedures prescribe a waiting period, and so themselves justify the postponement that it causes. But an officer
-// may leave the case waiting for more than timeToEndWait after the period ends. The postponement then rests only on the
-// office's word, and is marked AttestedByOffice.
+// A move may come from a waiting period that the procedure prescribes. An officer must then resume the case within
+// timeToEndWait of the period's end (WaitDue). If they take longer, the procedure no longer explains the move, so it is
+// marked AttestedByOffice: only the office can confirm it.
 func postponementsOf(given *journal.OriginalDue, cal *calendar.Calendar) (all []Postponement) {
 	from := given.Due
 	for _, move := range given.Postponements {
@@ -292,12 +290,12 @@ func (h *History) hasMissed(timer *sla.Timer) bool {
 	return len(timer.Missed(h.Until)) > 0
 }
 
-// endOfWork returns the time at which the work that a timer measures ended, for comparison with the timer's original
-// due date. It returns h.Until if the work is not finished. The timer is nil if it never started in this case.
+// endOfWork returns the time at which the work that a timer measures ended, or h.Until if the work is not finished. The
+// timer is nil if it never started in this case.
 //
-// A pause is added to the legal due date only when the pause ends. So if the timer is still paused, work can go on
-// after that date without being late. Callers report the excess as one more postponement, which is the second result.
-// It names the entry that paused or ended the work, and who can confirm that entry. The caller fills in its Time.
+// The second result names the entry that paused or ended the work, and who can confirm that entry. Callers need it if
+// the work ended after the legal due date without being late. That can happen because a pause extends the date only
+// once the timer resumes. Callers then set its Time to the overrun, and list it as a last postponement.
 func (h *History) endOfWork(timer *sla.Timer) (time.Time, Postponement) {
 	halt := h.lastEntry(func(e *Entry) bool { return timer != nil && e.halts(timer.Name) })
 	hasStopped := timer != nil && !timer.Active

@@ -26,11 +26,12 @@ type Recalculation struct {
 	EndsLateness bool
 }
 
-// EndsLateness reports whether a recalculated due date turns finished late work into work that was on time. This can
-// happen when an office closure is added to the calendar afterwards. Pass the case as it was before the change.
+// EndsLateness reports whether a change to a timer's due date turns work that finished late into work that was on time.
+// This can happen when an office closure is added to the calendar afterwards. Pass the case as it was before the
+// change.
 //
-// Callers cannot simply look for a Retracted entry, which withdraws the record that a timer expired. Work can also
-// become late after it has ended, if a correction brings its due date forward. It then has no such record to withdraw.
+// It compares the dates because the journal does not always record lateness. If an earlier correction brought the due
+// date forward after the work had ended, there is no record of an expiry to retract.
 func EndsLateness(c *casefile.Case, change *sla.Change) bool {
 	timer := c.Timer(change.Timer)
 	if change.Kind != sla.Recalculate || timer == nil || change.Past > len(timer.Past) {
@@ -42,9 +43,11 @@ func EndsLateness(c *casefile.Case, change *sla.Change) bool {
 	return timer.EndedLate() && !timer.Stopped.After(change.Due)
 }
 
-// noteRecalculations handles an entry that applies a calendar correction, such as an office closure that was entered
-// late. It appends to h.Recalculations the changed due dates of stopped timers and of replaced time limits. It ignores
-// other entries. Call it before applying the entry to h.Case.
+// noteRecalculations appends to h.Recalculations the past due dates that e moves because the calendar was corrected, as
+// when an office closure is entered late. A past due date is that of a stopped timer, or one that an extension or a
+// restart has superseded.
+//
+// Other kinds of entry are ignored. Call noteRecalculations before applying e to h.Case.
 func (h *History) noteRecalculations(e *journal.Entry) {
 	for i := range e.TimerChanges {
 		change := &e.TimerChanges[i]
@@ -101,12 +104,12 @@ func (h *History) recalculatedDue(timer string, run int, due time.Time) time.Tim
 	return due
 }
 
-// Expiry takes an entry that records a missed due date, and returns that entry as adjusted for later corrections of the
-// calendar. If no correction changed the due date, it returns the entry itself.
+// Expiry takes an entry that records a missed due date, and adjusts it for later corrections of the calendar. If no
+// correction changed the due date, it returns the entry itself.
 //
-// Otherwise it returns a copy with the corrected due date. If the timer was still running on that date, the copy names
-// whoever had the case then, and has the sequence number that it would have got then. The copy is not in the journal,
-// so cite the original entry as evidence.
+// Otherwise it returns a copy with the corrected due date. If the timer was still running on that date, the copy also
+// takes its assignee and its position in the journal (Seq) from that date. The copy is not in the journal, so cite the
+// original entry as evidence.
 func (h *History) Expiry(e *Entry) *Entry {
 	due := h.recalculatedDue(e.Deadline.Timer, e.Deadline.Run, e.Deadline.Due)
 	if due.Equal(e.Deadline.Due) {
@@ -121,9 +124,9 @@ func (h *History) Expiry(e *Entry) *Entry {
 	recalculated.At = calendar.Later(e.At, due.Add(calendar.Tick))
 	recalculated.Effective = time.Time{}
 
-	// If the timer was still running on the new due date, blame the assignee of that time. Update Seq too, so that
-	// callers who search the preceding entries also see those between the two due dates. atDue is nil only if e is not
-	// part of this history.
+	// If the timer was still running on the new due date, blame whoever had the case then. Move Seq to that date too,
+	// because callers use it to find the entries that came before the expiry. atDue is nil only if e is not part of
+	// this history.
 	if atDue, nextSeq := h.caseAt(due, e.Seq); atDue != nil && isRunning(atDue, &e.Deadline) {
 		recalculated.Seq = nextSeq
 		recalculated.Before = atDue
@@ -180,7 +183,7 @@ func HindsightAfter(entries []journal.Entry, until time.Time) (later []*journal.
 // The later parameter holds the case's later entries, as returned by [HindsightAfter]. They are not added to h.Entries,
 // and the due dates that the applicant was first given do not change. Do not append to h afterwards.
 func (h *History) CorrectInHindsight(later []*journal.Entry) {
-	// History is nil if Link was not called, or if the related case is unreadable or had not been opened yet.
+	// Update the related cases first. Skip any that has no history, as when it is unreadable or Link was not called.
 	for _, ref := range h.Case.Sources() {
 		if relative := h.Relatives[ref.Case]; relative.History != nil {
 			relative.CorrectInHindsight(HindsightAfter(relative.journal.Entries, h.Until))
@@ -195,11 +198,12 @@ func (h *History) CorrectInHindsight(later []*journal.Entry) {
 		h.noteRecomputed(e)
 		h.noteRuling(e)
 
-		// A calendar correction can retract the entry that recorded a timer as overdue. Mark that entry as refuted if
-		// the timer had stopped by Until; running timers are handled after this loop. Ignore retractions with other
-		// causes, such as a transition that was entered late.
+		// After a calendar correction, e may withdraw an earlier entry that recorded a timer as overdue. Mark that
+		// entry as no longer valid (Refuted) if the timer had stopped by h.Until. Running timers are handled after this
+		// loop.
 		//
-		// Retracts is 0 if e is not a retraction. It may also refer to an entry after Until, which the history lacks.
+		// Retracts is the withdrawn entry's sequence number, or 0 if there is none. That entry may be too recent to be
+		// in this history.
 		retracted := e.Deadline.Retracts
 		isInHistory := 0 < retracted && retracted <= int64(len(h.Entries))
 		isFinished := !isRunning(h.Case, &e.Deadline)
@@ -208,7 +212,7 @@ func (h *History) CorrectInHindsight(later []*journal.Entry) {
 		}
 	}
 
-	// Refute an expiry if its corrected due date had not passed by Until.
+	// An expiry is no longer valid if its corrected due date had not passed by h.Until.
 	for i := range h.Entries {
 		if e := &h.Entries[i]; e.Kind == journal.Expired && h.Expiry(e).At.After(h.Until) {
 			e.Refuted = true

@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Relative is another case that helps to explain where a case's time went. There are two kinds. A child case asks
-// another office for work. A voided case was cancelled as a mistake, and passes its time on to the case that replaces
-// it.
+// Relative is another case whose history is needed to explain the delays of a case. It is either a child case, which
+// asks another office for work, or a voided case that this case replaces. A voided case was cancelled as a mistake, but
+// the time spent on it can still count against its replacement.
 type Relative struct {
 	// History is nil if the related case cannot be read, or had not been opened yet.
 	*History
@@ -128,8 +128,9 @@ func (h *History) link(journals map[journal.CaseRef]Journal) (built []*History) 
 		// case is absent or unreadable.
 		isOpenedLater := len(journal.Entries) > 0 && journal.Entries[0].At.After(h.Until)
 		isMissing := journal.IsAbsent || isOpenedLater
-		// A child case in another district may be missing for a good reason, and the wait for it counts as a wait for
-		// an outside agency. A missing child in the same district has no such excuse, and leaves that wait unexplained.
+		// A missing child case of another district may simply be in another database, so the wait for it counts as a
+		// wait for an outside agency. A child in the same district should be here, so its absence leaves the wait
+		// unexplained.
 		isElsewhere := isMissing && ref.District != h.Case.District
 		relative := Relative{Number: journal.Number, IsElsewhere: isElsewhere, journal: journal}
 

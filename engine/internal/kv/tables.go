@@ -40,9 +40,9 @@ var (
 	// Tree caches the Merkle tree hashes of each complete block of the district's log, under the block's index. Its
 	// items can be deleted at any time, and an audit does not read them.
 	Tree = declare("tree", ToBackup, Nobody)
-	// Checkpoint is used in an audit copy (a backup for auditors, without personal data or secrets). It holds the
-	// signed root hashes of the district's logs, under the empty name. The backup writes the item, because the copy
-	// lacks the secret key for signing.
+	// Checkpoint holds the signed root hashes of the district's logs, under the empty name. The item is written when an
+	// audit copy (a backup without personal data or secrets) is made. The copy lacks the signing key, so it cannot sign
+	// the hashes later.
 	Checkpoint = declare("seal", ToBackup, Nobody)
 	// Damage exists only in an audit copy. Under the empty name, it describes any corruption that was found in the
 	// original store's derived data. The copy recomputes that data, so the evidence would otherwise be lost.
@@ -119,8 +119,8 @@ var (
 	//
 	//   - The item with the empty name marks the store as a backup. It holds the epoch (generation of the database)
 	//     that each district must begin after a restore. Every backup writes this item anew.
-	//   - A second item records that an epoch has begun recently.
-	//   - A third item lists the districts in a partial backup.
+	//   - The item "inheritable" records that an epoch has begun, which a new district may have to join.
+	//   - The item "lineage" lists the districts in a partial backup.
 	Restore = declare("restore", Never, Nobody)
 	// AttachmentMark holds the names of marker files, which engines use to check that they share one storage for
 	// attachments. It is not copied, because a backup has its own storage for attachments.

@@ -149,10 +149,10 @@ func NewProjector(n *Node, until time.Time, isPast bool) *overlay.Projector {
 // build creates and connects the node's components. It keeps Machines, Directory and ConfigLogs if they are already
 // set, so that they can be shared with another node.
 //
-// [Node.Over] builds a temporary node for every query, so build must stay cheap. For such a node, the below parameter
-// is the Cases component of the permanent node. Otherwise it is nil.
+// The below parameter is nil, unless n is a temporary node for a single query. It is then the main node's Cases, whose
+// cached journals the query reuses. [Node.Over] builds such a node for every query, so build must stay cheap.
 func (n *Node) build(below *txn.Cases) {
-	// In a query, an undelivered message between cases is treated as having arrived at the time when it was sent.
+	// A query's temporary node treats an undelivered message between cases as having arrived when it was sent.
 	instantDelivery := below != nil
 
 	if n.Machines == nil {

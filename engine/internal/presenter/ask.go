@@ -40,10 +40,11 @@ func (c *Case) AskTitle() string {
 	switch {
 	case len(c.File.Lacks) > 0:
 		return c.tr("Send the missing documents")
-	// Check both, because a fee can be due outside a payment state, and a payment state may have no amount.
+	// A fee can be due outside a payment state, and a payment state may have no amount set.
 	case fee != nil || state.IsPayment():
 		return c.tr("Pay the fee")
-	case state.NationalStatus.NeedsApplicant(): // the standard wording suits applicants better than the state's title
+	// The state has a nationally defined status, whose name suits applicants better than the state's title.
+	case state.NationalStatus.NeedsApplicant():
 		return state.NationalStatus.Text().In(c.Lang)
 	// Use the state's title only if it has one of its own. Otherwise Title is a copy of Duty, the description of the
 	// work, which is written for officers.

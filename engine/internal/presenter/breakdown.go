@@ -221,8 +221,11 @@ func (w breakdownWriter) charge(charge attribution.Charge) view.Charge {
 	return view.Charge{Party: party, Seconds: seconds(charge.Time)}
 }
 
-// needsDistrictName reports whether p is one of the case's own parties, and the case was held both before and after a
-// merger. The former district and its successor are charged separately, and their units often have the same titles.
+// needsDistrictName reports whether a party's title must be followed by the title of its district. That is needed if
+// the case was handled both before and after a merger of districts. The former district and its successor are charged
+// separately, and their units often have the same titles.
+//
+// It returns false for a party that was involved only through a child case.
 func (w breakdownWriter) needsDistrictName(p attribution.Party) bool {
 	if w.request != nil || !w.shown.IsOwn(p) {
 		return false

@@ -27,9 +27,9 @@ func (d *District) stepTitle(span *attribution.Span) string {
 	switch {
 	case span.Visit != nil && span.Visit.State != nil:
 		state := span.Visit.State
-		// The step belongs to another office (state.At), but was recalled from that office, so the front desk now does
-		// the work. The state's title may say that the case waits for that office, so use the description of the work
-		// (Duty) instead.
+		// Another office (state.At) normally does this step, but the request to that office was cancelled, and the
+		// front desk now does the work. The state's title may say that the case waits for that office, so use the
+		// description of the work (Duty) instead.
 		if isRecalled := state.At != "" && span.Wait == ""; isRecalled {
 			return cmp.Or(state.Duty.In(d.Lang), span.Step())
 		}
@@ -327,8 +327,8 @@ func (w breakdownWriter) notes() (notes []string) {
 	var shared time.Duration
 	for _, share := range w.shown.Shares {
 		shared += share.Time
-		// Skip a share of zero, which leaves no time to explain. The procedure can get such a share if the case is late
-		// by no working time, as on the evening of its due date.
+		// Delay that no step's overrun explains is charged to the procedure itself. That share can be zero, as when the
+		// case is late only by an evening outside working hours, and then needs no note.
 		if share.Party.Kind == attribution.ProcedureParty && share.Time > 0 {
 			notes = append(notes,
 				w.tr("%s of the delay is not due to any overrun: the steps' time limits, with any extensions, do not fit within the case's time limit.", w.hours(share.Time)))

@@ -15,6 +15,9 @@ import (
 
 // Child describes the child case c.File.Children[i], using what the parent has recorded about it. The caller adds
 // anything that requires loading the child itself, such as the current state of an open child.
+//
+// A child often asks another office for its opinion. If that office has objected and the objection is still in force,
+// the description says so.
 func (c *Case) Child(i int) view.Child {
 	child := &c.File.Children[i]
 	doc := view.Child{
@@ -33,7 +36,8 @@ func (c *Case) Child(i int) view.Child {
 		Silent:          child.IsSilent,
 		ObjectionStands: c.File.Objects(child),
 	}
-	if child.IsAdvisory() { // additional opinions that officers ask for all have the same title, so add the unit
+	// All opinions that the procedure does not prescribe share one title, so add the unit that was asked.
+	if child.IsAdvisory() {
 		doc.Title += " (" + c.adviserTitle(child) + ")"
 	}
 	if child.IsDeclined { // a declined child was never opened, so it has no state
@@ -159,9 +163,9 @@ func (c *Case) dayOf(at time.Time) string {
 // childTitle returns the display title of a child case, or "" if the child's procedure is not published. The name
 // parameter is the parent's name for the child.
 //
-// The title is that of the child's procedure, unless the procedure serves several purposes, each with a boolean field.
-// The parent then selects a purpose by setting its field to true (PassesTrue) when it opens the child. The title of
-// that field is more specific, and is used instead. The built-in field IsPart names no purpose, and is ignored.
+// The title is normally that of the child's procedure. But one procedure can offer several services, with a boolean
+// field for each. The parent selects a service by setting its field to true (PassesTrue), and that field's title is
+// then used instead. The built-in field IsPart selects no service, and is ignored.
 func (c *Case) childTitle(name, procedureName string) string {
 	labels := c.childLabels(procedureName)
 	choosesPart := func(p procedure.Pair) bool { return p.From == procedure.PassesTrue && p.To != procedure.IsPart }
@@ -185,9 +189,9 @@ func (c *Case) childLabels(procedure string) *Labels {
 	return cmp.Or(c.ChildLabels[procedure], &Labels{})
 }
 
-// changedRequest describes an entry that makes, extends or recalls a request to another office. It returns text to
-// append to the entry's title, such as " → NUMBER, to be answered by DATE". NUMBER is the request's case number. It is
-// left out for a new request, which another part of the entry's description names by its title.
+// changedRequest describes an entry that makes, extends or cancels a request (a child case sent to another office). It
+// returns text to append to the entry's title, such as " → NUMBER, to be answered by DATE". NUMBER is the request's
+// case number. It is left out for a new request, which is named elsewhere in the entry's description.
 func (c *Case) changedRequest(entry *journal.Entry) string {
 	var text string
 	if entry.Child.ID != "" {

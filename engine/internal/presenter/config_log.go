@@ -126,9 +126,11 @@ type changeDescriber struct {
 
 	// at is the time of the change being described.
 	at time.Time
-	// calendarParts holds the parts of the message for the latest calendar change.
+	// calendarParts holds the parts of the message for the latest calendar change. The history page shows each part on
+	// its own line.
 	calendarParts []string
-	// addition is the latest message without its suffix "; before: none", or "" if it has no such suffix.
+	// addition is the short form of the latest message, which the history page shows instead. It is the message without
+	// its suffix "; before: none", or "" if there is no such suffix.
 	addition string
 }
 
@@ -411,8 +413,8 @@ func describeAs[T any](ch *configlog.Change, describe func(key string, old, now 
 // is "telephone: 222; before: 111". An empty old value gives "telephone: 222; before: none", and an empty new value
 // gives "telephone: removed; before: 111".
 //
-// If the old value is empty, it also saves the short form "telephone: 222" in r.addition. Otherwise it clears
-// r.addition.
+// The history page omits "; before: none". So if the old value is empty, nowAndBefore also saves the short form
+// "telephone: 222" in r.addition for that page. Otherwise it clears r.addition.
 func (r *changeDescriber) nowAndBefore(what, old, now string) string {
 	if old == "" {
 		return r.added(what + ": " + now)
@@ -547,8 +549,8 @@ func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string 
 // Renamed describes how a configuration change affects display names. It returns one text for a changed district title,
 // and one for each changed name, login or e-mail address of the given officers.
 //
-// The texts never give the value of a login or an address. They may be stored, and an erasure of the officer's personal
-// data would not remove those values from them. It removes only the officer's name.
+// The texts never quote a login or an address. The texts may be stored, and erasing an officer's personal data removes
+// only the officer's name from stored texts.
 func Renamed(before, after *Names, officers []string) []i18n.Text {
 	var changes []i18n.Text
 	if before.District != after.District {

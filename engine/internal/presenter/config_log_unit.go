@@ -29,8 +29,8 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 		return oldTitle + r.Tr(": wording changed")
 	}
 
-	// r.addition is set if the last part describes a detail that was empty before. The lines method shows r.addition in
-	// place of the whole message, so prefix it with the title and the earlier parts.
+	// If r.addition is set, it holds the last part without its suffix "; before: none". The history page shows
+	// r.addition in place of the whole message, so prefix it with the title and the earlier parts.
 	if r.addition != "" {
 		earlier := slices.Clone(parts[:len(parts)-1])
 		r.addition = oldTitle + ": " + strings.Join(append(earlier, r.addition), "; ")
@@ -81,9 +81,9 @@ func (r *changeDescriber) unitDifferences(old, now *organisation.Unit) []string 
 
 	if staff := r.officers(old.Officers, now.Officers); len(staff) > 0 {
 		parts = append(parts, staff...)
-		// [changeDescriber.unit] assumes that r.addition is the short form of the last part. The last part is now about
-		// an officer, but r.addition may be left over from an earlier part, so clear it. At worst, the last part is
-		// then shown in its long form.
+		// r.addition must be either empty or the last part without its suffix "; before: none"; see
+		// [changeDescriber.unit]. It may be left over from an earlier part, so clear it. At worst, the history page
+		// then shows that suffix.
 		r.addition = ""
 	}
 	return parts

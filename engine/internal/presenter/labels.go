@@ -35,7 +35,8 @@ func NewLabels(machine *procedure.Machine) *Labels {
 		Choices:   map[string]map[string]i18n.Text{},
 	}
 
-	// An opinion that another district asks for is assigned to AnyRole, which no procedure declares.
+	// A request for another office's opinion runs as a small procedure of its own. If it comes from another district,
+	// it is assigned to the wildcard AnyRole, so give that role a title too.
 	if machine.IsOpinion() {
 		labels.Roles[organisation.AnyRole] = machine.Roles[0].Title
 	}

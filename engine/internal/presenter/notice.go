@@ -46,9 +46,13 @@ func (c *Case) ErasureNotice(districts []string) string {
 	return text + c.tr("Earlier backups still contain this data; delete or replace them too")
 }
 
-// openingNotice returns a warning for the officer who has just opened the case, or nil if there is none. For example,
-// it warns that the time limits count from before the opening, because the case replaces a voided case or began on
-// paper. It can also warn that the procedure version has expired.
+// openingNotice returns a warning for the officer who has just opened the case, or nil if there is none. It warns in
+// these situations:
+//
+//   - The officer stated an earlier time of receipt, which a head has yet to confirm.
+//   - The case replaces a voided case, and takes over its time limits.
+//   - The procedure version has expired.
+//   - The application arrived before the district adopted the procedure, so work on it began on paper.
 func (c *Case) openingNotice() *string {
 	zone := c.Calendar().Zone()
 	if pending := c.File.Pending; pending != nil {

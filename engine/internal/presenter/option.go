@@ -220,11 +220,11 @@ func Refusal(refusal *casefile.Refusal, lang i18n.Lang) view.RefusalDetail {
 		value := refusal.Args[key]
 		switch {
 		case key == "text" && refusal.Args["condition"] == "":
-			// The procedure supplied the message itself, in a branch that refuses or in its loop policy. A false guard
-			// has a "condition" argument instead, and the engine supplies its message.
+			// The "text" argument is a message written by the procedure's author. If the refusal names a failed
+			// condition instead, the engine wrote the message, so do not copy it.
 			value = doc.Reason
 		case key == "problem" && value == "":
-			value = "invalid" // the decider names only the other problems, such as "missing"
+			value = "invalid" // package decider sets only more specific problems, such as "missing"
 		}
 		doc.Args[key] = value
 	}

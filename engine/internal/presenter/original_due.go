@@ -123,8 +123,8 @@ func (c *Case) postponementOf(delay history.Postponement) postponement {
 		return postponementAfter(c.EarlierCases[len(c.EarlierCases)-1], e.At)
 	}
 
-	// A postponement with a new due date was recorded when a wait ended, so find the wait in the state before the
-	// entry. One without a date was recorded when the wait began.
+	// Find what the case waited for. If the postponement has no new due date (To) yet, entry e began the wait. If it
+	// has one, e ended the wait, so look at the case as it was before e.
 	wait := procedure.WaitsFor(e.Wait)
 	if e.Before != nil && !delay.To.IsZero() {
 		wait = e.Before.Wait

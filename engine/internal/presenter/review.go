@@ -22,8 +22,9 @@ type Review struct {
 	Blamed []string
 }
 
-// Review collects the case's findings (suspicious patterns, such as buck-passing) for the report on a period. The
-// period includes both of the given times. c.History must be loaded.
+// Review collects the case's findings (suspicious patterns, such as buck-passing) for the report on a period. It also
+// notes which findings nobody has explained yet, and which units passed the buck. The period includes both of the given
+// times. c.History must be loaded.
 func (c *Case) Review(from, to time.Time) (Review, error) {
 	row := finding.RowOf(c.History, c.Replacement, from, to)
 	var review Review
@@ -38,8 +39,10 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 	review.Unanswered = map[finding.Family]int{}
 
 	// An unresolved case (IsRemaining) still needs attention, so the report on the current period also lists its
-	// earlier findings. A finding that only describes the case's route (IsRoute) names nobody, so it is listed but
-	// needs no explanation.
+	// earlier findings.
+	//
+	// A finding is open until somebody explains it. The exception is a finding that only describes the case's route
+	// (IsRoute), because it blames nobody.
 	keepsEarlierFindings := isCurrentPeriod && row.IsRemaining
 	for i, f := range found {
 		aroseInPeriod := !f.At.Before(from)
@@ -66,12 +69,12 @@ func (c *Case) Review(from, to time.Time) (Review, error) {
 // hindsight, as [finding.Survey] does: later calendar corrections apply, and so do later decisions to excuse a delay.
 // It also drops findings that have since been refuted.
 func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
-	// The period has not ended, so there is no later history to leave out.
+	// The period has not ended, so the case's current findings apply.
 	if !end.Before(c.Now) {
 		return c.Found(), nil
 	}
-	// A case that was opened after the period had no findings in it. Such a case can still get here, for example if its
-	// stored summary is stale.
+	// A case that was opened after the period had no findings in it. The report may still select such a case, for
+	// example because its stored summary is stale.
 	if c.File.Opened.After(end) {
 		return nil, nil
 	}
@@ -91,8 +94,8 @@ func foundUntil(c *Case, end time.Time) ([]finding.Finding, error) {
 		found = finding.Replaced(found)
 	}
 
-	// A finding may since have been refuted in another way, as by a reopening. Assume so if the case now has no finding
-	// of the same family.
+	// Later events, such as a reopening, can also refute a finding. Treat a finding as refuted if the case now has no
+	// finding of the same family (kind of problem).
 	isRefuted := func(then finding.Finding) bool {
 		return !slices.ContainsFunc(c.Found(), func(now finding.Finding) bool { return now.Family == then.Family })
 	}

@@ -23,8 +23,8 @@ func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
 	hist := c.History
 	handed := c.caseAtSeq(to.Seq - 1)
 	due := hist.DueOf(&handed.StepTimer)
-	// The step's due date may have been corrected or extended since the handover. Use the corrected date only if the
-	// handover missed one of the two dates. Otherwise time that was granted afterwards could turn "On time" into
+	// The step's due date may have been corrected or extended since the handover. Use the new date if the handover
+	// missed either date. If it met both, keep the old date, so that a later extension cannot turn "On time" into
 	// "Early".
 	if corrected := c.correctedStepDue(to.Seq - 1); isPast(due, to.At) || isPast(corrected, to.At) {
 		due = corrected
@@ -37,7 +37,8 @@ func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
 		return isPast(due, to.At) && !isInherited
 	}
 
-	// If a reopening has undone a late step, only the entry for its expiry still shows that it was late.
+	// Also look for an entry that recorded a late step during the unit's period. If a reopening of the case has since
+	// undone that step, this entry is the only sign that it was late.
 	hasLateStep := slices.ContainsFunc(hist.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
 		return e.IsOverdue() && e.Deadline.Timer == sla.StepTimer && hasMissed(hist.Expiry(&e).Deadline.Due)
 	})
@@ -46,7 +47,7 @@ func (c *Case) timeliness(from, to *history.HoldingPeriod) string {
 	switch {
 	case hasLateStep, isPastDue && isAtWork(handed), isReceivedOverdue && c.keptBeyondBudget(from, to):
 		return c.tr("prescribed::Late")
-	// there was no due date, or the case was waiting, so that the missed date was somebody else's
+	// There was no due date, or it passed while the case was waiting for somebody else.
 	case due.IsZero(), isPastDue:
 		return ""
 	case isReceivedOverdue, hist.Calendar.DueDate(due) == hist.Calendar.DateOf(to.At):
@@ -64,8 +65,10 @@ func (c *Case) wasReceivedOverdue(period *history.HoldingPeriod) bool {
 }
 
 // keptBeyondBudget reports whether a unit kept the case for longer than the step's full time budget, counted from when
-// the case reached the unit. It is used when the step was already late on arrival, so that the step's due date says
-// nothing about this unit.
+// the case reached the unit. It is used to judge a unit that got the case when the step was already late.
+//
+// The budget is the step's time limit, without any deduction for earlier visits to the step (Balance.Whole). If the
+// limit runs until a date (Until), the budget is the working time from the step's start to its due date.
 //
 // The first argument is the period for which this unit had the case, and the second is the next unit's period.
 func (c *Case) keptBeyondBudget(from, to *history.HoldingPeriod) bool {
@@ -105,11 +108,11 @@ func (c *Case) correctedStepDue(seq int64) time.Time {
 	return c.History.DueOf(&step)
 }
 
-// lastOfVisit finds the end of a visit, which lasts from when a case enters a state until it leaves. The visit is the
-// one in progress just after journal entry seq. The result is the sequence number of the last entry after which that
-// visit was still in progress, but is at most the second argument.
+// lastOfVisit returns the sequence number of the last journal entry after which the case was still in the same visit as
+// after entry seq. A visit lasts from when a case enters a state until it leaves. The latest parameter is an upper
+// bound on the result.
 //
-// Each visit has its own run of the step timer, so lastOfVisit compares the run numbers.
+// The step timer starts afresh in each visit, so its Run number identifies the visit.
 func (c *Case) lastOfVisit(seq, latest int64) int64 {
 	run := c.caseAtSeq(seq).StepTimer.Run
 	for seq < latest && c.caseAtSeq(seq+1).StepTimer.Run == run {

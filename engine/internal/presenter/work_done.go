@@ -17,11 +17,11 @@ import (
 // period contains that day. An open case is also included if the period contains today. c.History and c.Replacement
 // must be set.
 func (c *Case) IsMeasuredIn(first, last calendar.Date) bool {
-	// Day 0 means that the case does not count yet, so reject it even if the period begins before 1970.
+	// Day 0 means "not counted yet", and is not a real date.
 	isInPeriod := func(day calendar.Date) bool { return day != 0 && first <= day && day <= last }
 
-	// Include open cases, because otherwise a step in which cases pile up would seem as quick as the few cases that get
-	// through. Their times run up to now, so include them only in a period that contains today.
+	// Include open cases, so that the report shows the steps in which cases are stuck. Their times run up to now, so
+	// include them only in a period that contains today.
 	isOpenInPeriod := !c.File.Ended() && isInPeriod(c.Calendar().DateOf(c.Now))
 	return isOpenInPeriod || isInPeriod(c.CountsOn())
 }

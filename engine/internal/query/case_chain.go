@@ -50,8 +50,7 @@ func (c reader) linkToSuccessor(ctx context.Context, file *casefile.Case) view.L
 // readChain loads the earlier cases of an application that was transferred or filed again. They are needed to show the
 // current case's timeline and its original due date.
 //
-// Use the result only for display. A case's stored statistics must not depend on the journals of these earlier cases
-// (law 5 in package engine).
+// Use the result only for display. A case's stored statistics must not depend on the journals of these earlier cases.
 func (c reader) readChain(ctx context.Context, file *casefile.Case) (chain []presenter.ChainCase) {
 	for _, earlier := range file.Predecessor.EarlierCases {
 		chain = append(chain, c.readEarlier(ctx, earlier))

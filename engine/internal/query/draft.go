@@ -38,8 +38,8 @@ type draft struct {
 // parameter identifies the case, and the event parameter names the form's action. The new draft replaces the caller's
 // previous draft for that action. A nil form deletes the draft.
 func SaveDraft(ctx context.Context, scope snapshot.Scope, ref, event string, form map[string][]string) error {
-	// A draft is not written to the journal, so it can be saved even while the engine distrusts the system clock. It
-	// then gets the last trusted time.
+	// The engine refuses most writes after the system clock has jumped. A draft is not written to the journal, so allow
+	// it anyway. It then gets the last trusted time.
 	ctx, call, err := begin(ctx, scope, core.ChangeIgnoringClock)
 	if err != nil {
 		return err
@@ -53,11 +53,10 @@ func SaveDraft(ctx context.Context, scope snapshot.Scope, ref, event string, for
 		return err
 	}
 
-	if form == nil { // before checkIsNext, so that a draft can be deleted after the case has moved on
+	if form == nil { // a draft may be deleted even if its action is no longer available
 		return call.deleteDraft(ctx, key, event)
 	}
-	// Validate the event, because it becomes part of the draft's name, and no form would ever show a draft for an
-	// unknown event.
+	// Accept only an action that the case currently offers, because the draft of any other action would never be shown.
 	if err := checkIsNext(ctx, scope, key, event); err != nil {
 		return err
 	}

@@ -39,6 +39,9 @@ func withCheckpointedBounds(s view.Sampling) *view.Sampling {
 
 // checkSample validates a query that asks for a random sample of cases. An auditor must be able to reproduce the
 // sample, so checkSample returns ErrInvalid for options that would prevent this, such as a missing seed.
+//
+// A sample can be limited to a fixed first part of each district's log (UpTo). It may then filter on changing data,
+// such as a case's state, only if the query is about a past time (c.IsPast).
 func (c reader) checkSample(query *view.Query) error {
 	if query.Report.Sample.Size < 1 || query.Report.Sample.Seed == "" {
 		return errs.New(errs.ErrInvalid, "to draw a random sample of cases, give both a size and a seed")
@@ -73,8 +76,8 @@ func filtersByChangingData(query *view.Query) bool {
 	return query.Report.Looping || listing.AsksForFigure(query)
 }
 
-// candidate is a case that is eligible for a random sample. The sample consists of the candidates with the lowest
-// ranks.
+// candidate is a case that is eligible for a random sample. Its rank is a hash of the sample's seed and the case
+// number. The sample consists of the candidates with the lowest ranks.
 type candidate struct {
 	store.Key
 	rank [sha256.Size]byte
@@ -159,9 +162,8 @@ func (c reader) listedCandidates(
 // part of each district's log. The map gives the number of log entries to use in each district. Cases are rebuilt from
 // these entries alone, and then matched against the query.
 //
-// It ignores the stored summaries of cases, because the operator could edit them to influence the sample once the seed
-// is known. It must therefore read every entry within the bounds. This is an exception to the rule that calls do not
-// slow down as history grows (law 9 in package engine).
+// It ignores the stored summaries of cases, because the server's operator could edit them to influence the sample. It
+// must therefore read every entry within the bounds. Unlike most queries, it gets slower as the log grows.
 func (c reader) checkpointedCandidates(
 	ctx context.Context, query view.Query, bounds map[string]int64,
 ) ([]candidate, error) {
@@ -182,7 +184,8 @@ func (c reader) checkpointedCandidates(
 		}
 		slices.Sort(ids) // only to make the reads deterministic; draw sorts the candidates
 
-		// A listing also covers merged districts. Skip their cases, because each log has its own iteration.
+		// List.All also returns the cases of merged districts. Skip them, because the outer loop visits each district
+		// separately.
 		addCandidate := func(item listing.Item) bool {
 			if item.Key().District == log {
 				candidates = append(candidates, candidateOf(query.Report.Sample, item))
@@ -195,7 +198,7 @@ func (c reader) checkpointedCandidates(
 				return nil, err
 			}
 		}
-		// checkpointed is a separate call, so the check in draw does not see the districts that it found unreachable.
+		// Fail if a district was unreachable. The caller's own check covers only c, and not this second reader.
 		if err := checkpointed.UnlessMissing(); err != nil {
 			return nil, err
 		}
@@ -294,7 +297,7 @@ func (c reader) sampleBounds(ctx context.Context, district string, upTo map[stri
 		return nil, err
 	}
 
-	written, err := c.Store.Districts(ctx, logs...) // the ends of the logs as this call sees them
+	written, err := c.Store.Districts(ctx, logs...) // gives the length of each log
 	if err != nil {
 		return nil, errmap.Wrap(err)
 	}
@@ -302,7 +305,7 @@ func (c reader) sampleBounds(ctx context.Context, district string, upTo map[stri
 	bounds := map[string]int64{}
 	for _, log := range written {
 		if !slices.Contains(logs, log.Name) {
-			continue // an empty logs made the store return every district
+			continue // the store returns every district if it is given no names
 		}
 		position, isNamed := upTo[log.Name]
 		switch {

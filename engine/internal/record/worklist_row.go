@@ -35,18 +35,18 @@ type WorklistRow struct {
 	ResultDue time.Time `json:"result,omitzero"` // the applicant's due date; set only if IsOverdue
 }
 
-// WorklistRowOf decodes the outline that is stored in a case's summary: the [WorklistRow] from which lists of pending
-// work count and sort the case. It returns false if the outline is missing or malformed, or if the summary's version is
-// too old to trust. The caller must then load the case itself.
+// WorklistRowOf decodes the [WorklistRow] in a case's summary, which lets lists of pending work count and sort the case
+// without loading it. It returns false if the row is missing or malformed, or if the summary's version is too old to
+// trust. The caller must then load the case itself.
 func WorklistRowOf(summary *store.Summary) (*WorklistRow, bool) {
 	outline := new(WorklistRow)
 	err := json.Unmarshal([]byte(summary.WorklistRow), outline)
 	return outline, err == nil && summary.Edition >= LowestSummaryEdition
 }
 
-// encodeWorklistRow returns a case's outline, the [WorklistRow] from which lists of pending work count and sort the
-// case, as JSON. The text is stored in the case's summary. Times are in UTC, because an audit recomputes the text and
-// compares it.
+// encodeWorklistRow returns a case's [WorklistRow] as JSON. The text is stored in the case's summary, so that lists of
+// pending work can count and sort the case without loading it. Times are in UTC, because an audit recomputes the text
+// and compares it.
 //
 // The result is "" for an ended case. It is also "" for a confidential case, because only its journal shows who may see
 // it.

@@ -33,7 +33,8 @@ type calendarChange struct {
 	isFirst       bool // this is the first calendar, so before is the auditor's
 }
 
-// adoption is a configuration record by which a district put a version of a procedure in force.
+// adoption describes a district's decision to use a version of a procedure. It holds the decision's record in the
+// configuration log, the compiled version, and a description for the audit's report.
 type adoption struct {
 	record  *configlog.Record
 	machine *procedure.Machine

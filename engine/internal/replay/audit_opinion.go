@@ -15,10 +15,11 @@ import (
 // auditRequest checks that a child case was properly requested. It takes the case's first entry.
 //
 // If the parent is in another district, this district must have agreed to accept cases from there. Within one district,
-// a child that was asked for an opinion or for some steps must match a request in the parent's journal.
+// a child that asks another office for its opinion, or to carry out some of the parent's steps, must match a request in
+// the parent's journal.
 //
-// Some fields of the first entry are allowed only in an opinion, so auditRequest also checks that other cases lack
-// them.
+// Only a request for an opinion may have the fields Askers and AtDesk, so auditRequest also checks that other cases
+// lack them.
 func (ca *caseAudit) auditRequest(entry *journal.Entry) error {
 	opening := entry.Opening
 	if !ca.m.IsOpinion() && len(opening.Askers) > 0 {

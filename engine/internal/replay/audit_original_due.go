@@ -232,8 +232,8 @@ func (ca *caseAudit) correctionActs() []act {
 
 		undo := func(assumptions *decider.Assumptions) {
 			assumptions.Without = append(assumptions.Without, entry.Seq)
-			// Name the version, so that the old values also choose the limits of timers that started after the
-			// correction.
+			// A field's value can select a timer's limit. Setting Machine makes the recalculation choose the limits
+			// again, from the uncorrected values, even for timers that started after the correction.
 			assumptions.Machine = ca.m
 		}
 		if slices.ContainsFunc(entry.Data, isReadByRules) || entry.AllowsMoreTime() {

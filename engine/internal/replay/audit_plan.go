@@ -72,7 +72,8 @@ func (a *audit) damagedPlans() ([]string, error) {
 			continue
 		}
 
-		// Use the secret to test whether the district exists. If it does, its own configuration log covers its plans.
+		// Test whether the district exists, by reading the secret key that every district has. If it does exist, its
+		// plans are checked against its own configuration log instead.
 		_, err = a.Secret(district)
 		switch {
 		case errors.Is(err, store.ErrNotFound):

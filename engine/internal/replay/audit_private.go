@@ -235,8 +235,8 @@ func (ca *caseAudit) auditAttachment(value store.PrivateValue, commitment journa
 		return nil
 	}
 
-	// The entry records the commitment under which each file is stored. The private list must give the same
-	// commitments, or the loop below would verify different files from those that the entry names.
+	// Each file has its own salted hash, under which its content is stored. The hashes in the personal value must equal
+	// those in the journal entry, so that the loop below verifies the files that were really submitted.
 	files, public, isList := record.DecodeFiles(value.Value)
 	matches := isList && public == inEntry
 	lacksFile := false
@@ -405,7 +405,7 @@ func (a *audit) reportMissing() {
 
 // auditMissingValues returns the discrepancy for the first personal value that is missing without a recorded erasure,
 // or nil if there is none. It runs at the end of the audit, so that the case, whose journal is valid, still counts in
-// the statistics and the fingerprint.
+// the audit's statistics and in its hash of the audited history.
 func (a *audit) auditMissingValues() error {
 	if a.firstLostValue == nil {
 		return nil

@@ -28,9 +28,9 @@ import (
 func (ca *caseAudit) auditPredecessor(entry *journal.Entry) error {
 	opening := entry.Opening
 
-	// Origin identifies the application's first case, whose receipt also gives access to this case. A forged Origin
-	// would thus give access to the holder of another receipt. Only a transferred case or the replacement of a voided
-	// case may have one.
+	// Origin identifies the application's first case. The applicant who holds that case's receipt also gets access to
+	// this case, so a forged Origin could let a stranger in. Only a transferred case or the replacement of a voided
+	// case may have an Origin.
 	followsVoided := opening.Follows != "" && opening.Predecessor.Outcome == procedure.Cancelled
 	if opening.Origin != (journal.Origin{}) && !entry.OpensSuccessor() && !followsVoided {
 		return ca.discrepancy(1, i18n.T("what this entry records about the earlier case that it continues does not match that case"))

@@ -109,11 +109,10 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 	times := &a.times
 	isDatedBefore := func(at time.Time) bool { return at.Sub(dated) > ClockTolerance }
 
-	// times.checkpoint was received before the command was in the log, so the command cannot be older. It is nil on a
-	// virtual clock, and until the first checkpoint has been passed.
+	// The auditor received times.checkpoint before the command was in the log, so the command cannot be dated earlier.
+	// The checkpoint is nil on a virtual clock, and before the log's first checkpoint.
 	//
-	// Here and below, backdated and failed return nil only if a test has disabled their check. The remaining checks
-	// must then still run.
+	// In each check below, err is nil only if a test has disabled that check. The later checks must then still run.
 	if times.checkpoint != nil && isDatedBefore(times.checkpoint.Received) {
 		covers := func(held *heldCheckpoint) bool { return held.lostLog == 0 && held.Log.N >= leaf.Position }
 		if err := a.backdated(a.entryDiscrepancy(leaf, i18n.Text{}), dated, times.checkpoint, covers); err != nil {
@@ -121,8 +120,8 @@ func (a *audit) auditCommandTime(leaf *record.Leaf, dated time.Time) error {
 		}
 	}
 
-	// If a checkpoint covered this position, and the entry is said to have survived the restore, then the command
-	// cannot be newer than the checkpoint.
+	// A restore may have kept only the first part of the entries that a checkpoint covered. Those entries existed when
+	// the checkpoint was received, so they cannot be dated later.
 	if broken := a.brokenCheckpointOver(leaf.Position); broken != nil && dated.Sub(broken.Received) > ClockTolerance {
 		why := i18n.T("the entry is dated %s and is recorded as having survived a restore, but a checkpoint shows a different entry at the same position in the log", a.minute(dated))
 		d := a.checkpointDiscrepancy(a.entryDiscrepancy(leaf, why), broken, broken, nil)

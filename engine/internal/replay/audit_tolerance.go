@@ -257,9 +257,9 @@ func (ca *caseAudit) breakdownIndicators() (ids []string) {
 	return ids
 }
 
-// withoutFindings prepares a stored case summary (got) for comparison with a recomputed one (want). It returns a copy
-// of the stored summary without the findings that the tolerance allows to differ. The recomputed summary must already
-// omit them.
+// withoutFindings prepares a stored case summary (got) for comparison with a recomputed one (want). The findings
+// (suspected problems) of the indicators in l.indicators are allowed to differ, so it returns a copy of the stored
+// summary without them. The recomputed summary must already omit them.
 //
 // The removed findings may have added people to AwaitsAnswerFrom, the list of those who must respond. So extra people
 // in the stored list are dropped too, provided that it has everybody in the recomputed list.

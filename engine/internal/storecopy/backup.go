@@ -134,7 +134,8 @@ func (c *copier) run(ctx context.Context) error {
 // names returns the sorted names of the districts that are being copied.
 func (c *copier) names() []string { return slices.Sorted(maps.Keys(c.logs)) }
 
-// copier holds the state of one backup or restore.
+// copier holds the state of one backup or restore. The from and to fields are the source and the destination. Each is a
+// node: a store with the engine components that work on it.
 type copier struct {
 	from, to *node.Node
 	// live is the node of the database in use: from in a backup, and to in a restore. It is asked whether a case still
@@ -147,8 +148,8 @@ type copier struct {
 	logs      map[string]*copiedLog
 	// erased holds the entries copied so far that record an erasure of personal data.
 	erased []erasure
-	// items holds the source's key-value items. They are read before the logs, because background work writes its items
-	// before it advances the cursor that records its progress.
+	// items holds the source's key-value items. They are read after the cursors of background jobs, because a job
+	// writes its items before it advances its cursor.
 	items   kv.Snapshot
 	missing map[journal.Commitment]bool // uploaded files that neither the source nor the destination has
 	// isCalledOff is true if the restore cancels a relocation: a district returns in the state in which it left,
@@ -394,13 +395,14 @@ func (c *copier) finishDistrict(ctx context.Context, log *copiedLog) error {
 		return err
 	}
 
-	// Copy the cursors, so that background work continues where it stopped. An audit copy delivers no events, so it
-	// gets no cursors of subscriptions. It does need two others. The audit checks CorrectionCursor, which says which
-	// configuration changes have reached the cases. Queries read DeliveryCursor, which says which messages between
-	// cases have been delivered.
+	// Copy the cursors, so that background work continues where it stopped:
 	//
-	// copySummaries handles the cursors for summaries. A subscription also has a cursor for the restores of which it
-	// has been told. That one is not copied, because without it the subscription falls back on its position in the log.
+	//   - DeliveryCursor tells queries which messages between cases have been delivered.
+	//   - CorrectionCursor tells the audit which configuration changes have reached the cases.
+	//   - Each event subscription has a position in the log. An audit copy delivers no events, so it omits these.
+	//
+	// copySummaries has handled the cursors for summaries. A subscription's second cursor, which tracks announcements
+	// of restores, is not needed: without it, the subscription uses its position in the log.
 	for reader, position := range log.cursors {
 		isOfEngine := reader == store.DeliveryCursor || reader == store.CorrectionCursor
 		isCopiedSubscription := subscription.IsCursor(reader) && !c.options.ForAudit

@@ -29,8 +29,8 @@ func expectedValues(entry *journal.Entry) (values []expectedValue) {
 	}
 
 	actor := entry.Actor
-	// A transfer never sends an erased value, so the sender cannot excuse a missing one. Treat its values as if the
-	// applicant had supplied them.
+	// If a value came from another case, wasSentErased later asks whether that case had already erased it. A transfer
+	// never sends an erased value, so record the applicant as the supplier, which skips that question.
 	if entry.OpensSuccessor() {
 		actor = journal.Applicant
 	}

@@ -149,11 +149,12 @@ func (t *ties) addOpenRequests(ctx context.Context, n *node.Node, district strin
 }
 
 // addUndeliveredAnswers finds a district's ended cases that block a relocation or restore because their last message
-// may not have been delivered yet. The message is a child case's answer to its parent, or the transfer of a case. It
-// counts as undelivered if the background delivery has not reached the entry that ended the case.
+// may not have been delivered yet. The message is a child case's answer to its parent, or the transfer of a case. The n
+// parameter gives access to the store that holds the district.
 //
-// That test is imprecise, because the recorded position can lag behind the deliveries. So it is used only if the
-// receiving district is not in n's store. Otherwise the other checks look at the receiving case itself.
+// A message counts as undelivered if the delivery job's cursor has not reached the entry that ended the case. The
+// cursor can lag behind the deliveries, so this test applies only if the receiving district is not in the same store.
+// Otherwise checkUntied examines the receiving case itself.
 func (t *ties) addUndeliveredAnswers(ctx context.Context, n *node.Node, district string) error {
 	delivered, err := n.Store.Cursor(ctx, district, store.DeliveryCursor)
 	if err != nil {
@@ -273,11 +274,11 @@ func (t *ties) addUnarrivedTransfers(ctx context.Context, n *node.Node, district
 }
 
 // addIfUnarrived checks whether a case was transferred to another district, but has not arrived there. If so, it adds
-// the case to those that block a relocation or restore.
+// the case to those that block a relocation or restore. The key identifies the case in n.Store.
 //
-// A transfer opens a new case in the receiving district. addIfUnarrived looks for that case twice: in n's store, and in
-// the store whose data for that district will be used after the restore. The transfer is incomplete if either store has
-// the district but lacks the case.
+// A transfer opens a new case in the receiving district. addIfUnarrived looks for the new case in the same store, and
+// also in the store that will supply the receiving district's data after the restore. The transfer is incomplete if
+// either store has that district but lacks the case.
 func (t *ties) addIfUnarrived(ctx context.Context, n *node.Node, key store.Key) error {
 	ended, err := n.Cases.ReadCase(ctx, key)
 	if err != nil {

@@ -22,9 +22,9 @@ const UnnamedDecision = "Quy trình nội bộ, chưa ghi số quyết định"
 type Amendment struct {
 	// File is the YAML text of the new version.
 	File []byte
-	// IsChanged reports whether the procedure needs a new version, because its content or the imported table of steps
-	// has changed. The name, the version number, the legal sources and the file's raw copy of the table do not count as
-	// content.
+	// IsChanged reports whether the procedure needs a new version. That is so if the update changes the file's content,
+	// or if the imported steps differ from the previous import. Changes to the name, the version number, the legal
+	// sources or the table quoted in the file do not count.
 	IsChanged bool
 	// Lost tells the user which manual edits the update has discarded. It also lists any waiting steps that the update
 	// has removed, such as a wait for the applicant.
@@ -186,8 +186,9 @@ func assumeBase(file, draft *node) *node {
 	if containsCodes(file.get("code").String(), draft.get("code").texts()) {
 		base.put("code", draft.get("code"))
 	}
-	// The draft may add inputs for opening a case, but must not remove or replace any. So give the base no "needs" list
-	// from which the draft could drop items, and make its fields equal the draft's.
+	// The draft may add inputs for opening a case, but must not remove or replace any. The merge removes only inputs
+	// that the base lists, so clear the base's "needs". It replaces only fields that differ between the base and the
+	// draft, so give the base the draft's fields.
 	base.put("needs", nil)
 	for _, field := range base.get("data").entries() {
 		base.get("data").put(field.key.text, draft.get("data").get(field.key.text))
@@ -204,9 +205,9 @@ func assumeBase(file, draft *node) *node {
 	return base
 }
 
-// assumeStep invents the base for one step in a three-way merge, for use when the procedure has no previous import; see
-// [assumeBase]. The step parameter is the published step. The row parameter is the newly imported version of that step,
-// or nil if the import removes it.
+// assumeStep guesses what a published step looked like before any manual edits. A three-way merge needs that earlier
+// version, called the base, but a procedure with no previous import has none; see [assumeBase]. The row parameter is
+// the newly imported version of the step, or nil if the import removes the step.
 //
 // The result is a copy of some of the step's keys. The merge may replace or remove those keys silently. It treats the
 // other keys as manual edits, and warns if it discards them.
@@ -228,8 +229,8 @@ func assumeStep(step, row *node) *node {
 		return base
 	}
 
-	// The key "pauses" says whether the step's time counts towards the total. If the import sets the time limit, it
-	// sets that too.
+	// The key "pauses" says whether the step's time counts towards the total. It belongs with the time limit, so let
+	// the merge replace both together.
 	if row.hasKey("within") {
 		base.put("pauses", step.get("pauses"))
 	}

@@ -29,9 +29,9 @@ func nameAsPublished(base, draft, file *node) {
 	former := base.get("steps").pairs
 	renameSteps(former, published, alignRows(published, former, editSimilarity))
 
-	// Match the draft's steps (rows) with the previous import. continued[i] is the index in known of the step that
-	// matches rows[i], or -1. An unmatched row may already have been added to the published file by hand, so extend
-	// known with such steps.
+	// Find the earlier version of each step of the draft. The candidates, in known, are the steps of the previous
+	// import, and then the steps that were added to the published file by hand. continued[i] is the index in known of
+	// the match for rows[i], or -1.
 	known := slices.Clone(former)
 	continued := alignRows(former, rows, rowSimilarity)
 	for _, step := range published {
@@ -40,8 +40,7 @@ func nameAsPublished(base, draft, file *node) {
 			continue
 		}
 
-		// Match the step with the first unmatched row that has the same duty. Having the same role is not enough
-		// evidence.
+		// This step was added by hand. Match it with the first unmatched row that has the same duty (task description).
 		known = append(known, step)
 		for i, row := range rows {
 			if continued[i] < 0 && rowSimilarity(step, row) >= likeInDuty {
@@ -202,9 +201,11 @@ const (
 //   - the same duty (task description) and the same responsible role;
 //   - the same duty only;
 //   - the same role only.
+//
+// The step that hands the result to the applicant is special. It matches only its counterpart, whatever their wording.
 func rowSimilarity(old, row pair) int {
 	isHandOver := old.key.text == collectState
-	if isHandOver != (row.key.text == collectState) { // the step that hands over the result matches no other step
+	if isHandOver != (row.key.text == collectState) { // only one of the two is the hand-over step
 		return 0
 	}
 
@@ -213,11 +214,11 @@ func rowSimilarity(old, row pair) int {
 	// values would compare as equal.
 	sameActor := old.value.hasKey("written") && isSame("written")
 	sameOwner := isSame("owner") && isSame("at") && isSame("waits_for")
-	// Accept either test: somebody may have corrected the owner, or the table may describe the same owner in other
-	// words.
+	// One of the two is enough. Somebody may have corrected the owner by hand, or the table may now describe the same
+	// owner in other words.
 	sameRole := sameActor || sameOwner
 
-	// Two hand-over steps always match, whatever their wording. An equal time limit and shared words only break ties.
+	// An equal time limit and shared words only break ties.
 	switch {
 	case isHandOver, isSame("duty") && sameRole:
 		return likeInDutyAndRole + int(oneIf(isSame("within")))

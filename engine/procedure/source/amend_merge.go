@@ -329,13 +329,13 @@ func (m *merger) mergeDecision(steps *node, present, former, next string) {
 // The former parameter is the same step in the previous import. The steps parameter holds the remaining steps.
 func (m *merger) reportDropped(dropped pair, former, steps *node) {
 	switch {
-	// Always report a removed wait. Its time may not count towards the procedure's total time, so the user could not
-	// tell from the total that it has gone.
+	// Always report a removed waiting step. Its time may not count towards the procedure's total, so the loss is easy
+	// to overlook.
 	case dropped.value.hasKey("waits_for"):
 		m.lose(i18n.T("the waiting step «%v», which is not in the imported annex", dutyOf(dropped.value)))
 
-	// If the procedure has no previous import, the merge also removes steps that were written by hand. Recognise them
-	// by the missing key "written", which an imported step has if its table says who does the step.
+	// With no previous import, the merge also removes steps that somebody added by hand. Those lack the key "written",
+	// in which an import quotes the table's text for who does the step.
 	case m.isBaseAssumed && !dropped.value.hasKey("written"):
 		m.lose(i18n.T("the step «%v», which the annex does not have", dutyOf(dropped.value)))
 	}
@@ -346,7 +346,7 @@ func (m *merger) reportDropped(dropped pair, former, steps *node) {
 			edits = append(edits, describeEdit(entry.key.text, entry.value))
 		}
 	}
-	// dropReferences will remove the step from these lists, which ends a separation of duties.
+	// Report each not_by list that names the step, because dropReferences will remove the name.
 	for _, other := range steps.pairs {
 		if slices.ContainsFunc(other.value.get("not_by").texts(), dropped.isEndedBy) {
 			edits = append(edits, other.key.text+".not_by")

@@ -41,6 +41,9 @@ func (f Diagnostic) In(l i18n.Lang) string { return f.line(f.Text().In(l)) }
 
 // line formats the diagnostic as one line of output, such as "permit.yaml:3:1 title: C05 message". The text parameter
 // is the message, already translated.
+//
+// The position and code are omitted for a generated file, which the user cannot open, and for a warning about a whole
+// file, which has no code.
 func (f Diagnostic) line(text string) string {
 	if f.File == Generated {
 		return sanitise(strings.TrimPrefix(f.Path+": ", ": ") + text)

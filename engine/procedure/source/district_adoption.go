@@ -9,13 +9,12 @@ import (
 )
 
 // UnboundRoles returns the roles that a district must still assign to units before it can run a procedure. The org
-// parameter is the district's organisation.
+// parameter is the district's organisation. There are two kinds of role:
 //
-// A role that works on the procedure's cases must be assigned within this district. Such a role is therefore also
-// returned if one of its units belongs to another district.
-//
-// Other roles only select the unit that receives a child case. A ward (a local district that inherits its configuration
-// from a province) may assign those roles later, so they are not returned for a ward.
+//   - A role whose officers work on the procedure's cases needs units in this district. It is returned if it has no
+//     unit, or has a unit of another district (written "district:unit").
+//   - A role that only receives child cases is returned if it needs a unit and has none. It is never returned for a
+//     ward (a district that inherits its configuration from a province), which may assign it later.
 func UnboundRoles(org *organisation.View, machine *procedure.Machine) (unbound []string) {
 	isForeign := func(unit string) bool { return strings.Contains(unit, ":") }
 	for _, role := range machine.Roles {

@@ -32,8 +32,7 @@ type ProcedureLookup func(name string, version int) (*procedure.Machine, *proced
 func (d DistrictFile) Check(
 	procedures ProcedureLookup, inForce DistrictLookup, others ...*procedure.Machine,
 ) Diagnostics {
-	// Later checks need the district's name, so stop if an error has left it empty. Do not stop if there is no error
-	// yet, because Check would then report nothing and the file would pass unchecked.
+	// Later checks need the district's name, so stop if an error has left it empty.
 	if d.reader.diagnostics.ErrorCount() > 0 && d.District == "" {
 		return d.Diagnostics()
 	}
@@ -69,15 +68,15 @@ func (d DistrictFile) Check(
 	check.checkRoleNames()
 
 	// Stop after an error, because the remaining checks could report its consequences. For example, a misspelt role
-	// would also appear as a vacancy. Do not count the errors about roles without units (one for each element of
-	// check.unbound), because such a role has no units to check.
+	// would also appear as a vacancy. A role without units has no such consequences, so its error does not count. Each
+	// element of check.unbound stands for one of those errors.
 	if check.diagnostics.ErrorCount() != len(check.unbound) {
 		return check.diagnostics.sorted()
 	}
 
 	for i := range d.Procedures {
 		entry := &d.Procedures[i]
-		// The nil test is only a safeguard: an unknown procedure is an error, which stops the checks above.
+		// machine is never nil here, because an unknown procedure has already stopped the checks.
 		if machine, _ := procedures(entry.Name, entry.Version); machine != nil {
 			check.checkStaffing(entry, machine)
 		}
@@ -90,11 +89,11 @@ func (d DistrictFile) Check(
 	return check.diagnostics.sorted()
 }
 
-// newCheck returns the initial state for one call of [DistrictFile.Check], and takes two of that method's parameters.
-// The inForce function returns a district's current configuration. The others parameter lists further procedure
-// versions whose roles the file may use.
+// newCheck returns the initial state for validating the district file; see [DistrictFile.Check]. The inForce function
+// looks up a district's current configuration. The others parameter lists procedure versions that are not in the file,
+// but whose roles the file may use.
 //
-// The file's diagnostics are copied, so that Check does not modify d.
+// The file's diagnostics are copied, so that the check does not modify d.
 func (d DistrictFile) newCheck(inForce DistrictLookup, others []*procedure.Machine) *districtCheck {
 	r := *d.reader
 	r.diagnostics = slices.Clone(r.diagnostics)
@@ -208,14 +207,13 @@ func (c *districtCheck) checkBindings(entry *organisation.Procedure, machine *pr
 		}
 	}
 
-	// Look for earlier problems with this entry before the loop. The loop adds its own errors at the same path, so a
-	// test inside it would report only the first role without a unit.
+	// Note whether the entry already has a diagnostic, before the loop adds its own at the same path.
 	entryHasDiagnostic := c.hasDiagnostic(path, path)
 	for _, role := range machine.Roles {
 		at, units := c.boundUnits(entry, role.Name)
 		if units == nil && !machine.MayBeUnbound(role.Name) {
-			// Do not report the role if an earlier error may explain why it has no units. If the file has no binding
-			// for the role, boundUnits returns the entry's own path, which entryHasDiagnostic already covers.
+			// The role has no units. Report that, unless the entry or the role's binding already has a diagnostic,
+			// which may be the cause. If the role has no binding, at equals path.
 			bindingHasDiagnostic := at != path && c.hasDiagnostic(at, at)
 			if !entryHasDiagnostic && !bindingHasDiagnostic {
 				c.reportUnbound(path, role.Name)
@@ -341,9 +339,9 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 				continue
 			}
 
-			// A district may delegate its auditor or administrator role to another district. That needs no consent if
-			// the file's author administers both districts. The author is not known here, so the code that loads the
-			// file checks the consent instead.
+			// A district may take its auditors or administrators from another district. That district need not agree if
+			// the file's author administers both. The author is not known here, so the code that loads the file checks
+			// for agreement in that case.
 			isDelegation := binding.Role == organisation.Auditor || binding.Role == organisation.Administrator
 			consents := c.hasConsentOf(district, other)
 			switch {
@@ -353,19 +351,19 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 			case other.Unit(other.CurrentUnit(unit)) != nil: // the unit or its successor exists
 			case consents:
 				c.warnOfMissingUnit(at, district, unit, other)
-			default: // a delegation without consent, so do not list the other district's units
+			default: // the other district has not agreed, so do not list its units
 				c.report(at, "«%s» has no unit «%s»", district, unit).Warning = true
 			}
 		}
 	}
 }
 
-// hasConsentOf reports whether another district is willing to accept work from the district whose file is being
-// checked; see [organisation.View.ConsentsTo]. The district parameter names the other district, and org is its
-// organisation.
+// hasConsentOf reports whether another district accepts work from the district whose file is being checked; see
+// [organisation.View.ConsentsTo]. The district parameter names the other district, and org is its organisation.
 //
-// A district needs no consent from itself, or from a district that is being merged into it. The result is true for
-// those.
+// The result is always true for the file's own district, and for a district that is being merged into it. To decide the
+// other cases, hasConsentOf previews the file on an empty timeline, which gives the organisation that the file alone
+// describes.
 func (c *districtCheck) hasConsentOf(district string, org *organisation.View) bool {
 	if district == c.file.District || slices.Contains(c.file.Continues, district) {
 		return true
@@ -375,8 +373,8 @@ func (c *districtCheck) hasConsentOf(district string, org *organisation.View) bo
 	if err != nil { // such a file cannot be loaded anyway
 		return false
 	}
-	// Consent for a district that was merged into this one covers this one too. The variable own describes only the new
-	// file, which need not repeat earlier mergers, so try the current configuration as well.
+	// Consent that was given to a former district passes to its successor. The new file need not repeat earlier
+	// mergers, so try the current configuration as well.
 	return org.ConsentsTo(c.file.District, own) || org.ConsentsTo(c.file.District, c.current)
 }
 
@@ -408,13 +406,12 @@ func (c *districtCheck) warnOfMissingUnit(at, district, unit string, org *organi
 	diag.Warning = true
 }
 
-// boundUnits returns the units that the district file assigns to a role of the procedure. It also returns the location
-// of that assignment in the file, for diagnostics. If there is no assignment, it returns the location of the
-// procedure's entry, and no units.
+// boundUnits returns the units that the district file assigns (binds) to a role of the procedure, and the path of that
+// assignment in the file. If there is no assignment, it returns the path of the procedure's entry, and no units.
 //
-// The procedure's own assignments are searched first, and then the district-wide ones. A role such as "head@kinh_te"
-// (the head of the department kinh_te) may be assigned by its full name or by its department. Within each of the two
-// lists, the full name takes precedence.
+// The procedure's own assignments are searched first, and then the district-wide ones. In a role such as
+// "head@kinh_te", the part after the @ is a department, called the body. Each list is searched for the whole role, and
+// then for its body.
 func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (path string, units []string) {
 	_, body := procedure.SplitRole(role)
 	scopes := [...]struct {
@@ -429,7 +426,7 @@ func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (path
 		if i := indexOfBinding(scope.bindings, role); i >= 0 {
 			return scope.prefix + role, scope.bindings[i].Units
 		}
-		// For a role without "@", body is "", which must not match a binding with an empty key.
+		// Try the body, if the role has one.
 		if i := indexOfBinding(scope.bindings, body); i >= 0 && body != "" {
 			return scope.prefix + body, organisation.UnitsOfBody(scope.bindings[i].Units, role, c.unit)
 		}

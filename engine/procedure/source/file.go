@@ -8,9 +8,9 @@ type File struct {
 	// Beside finds the procedure and calendar files that this file refers to, typically in the same folder. It may be
 	// nil.
 	Beside Lookup
-	// IsNational matters only when the server's operator publishes a procedure. Other publishers must give every state
-	// a status code for Viet Nam's national portal (C44). The operator is exempt from that rule unless IsNational is
-	// true. The rule never applies to a procedure without Vietnamese text.
+	// IsNational asks for a check that every state has a status code for Viet Nam's national portal (C44). It matters
+	// only if the server's operator publishes the procedure, because other publishers always get that check. A
+	// procedure without Vietnamese text is never checked.
 	IsNational bool
 }
 

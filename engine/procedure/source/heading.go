@@ -13,6 +13,9 @@ import (
 
 // Heading holds the basic details of a procedure that are shown in lists. [ReadHeading] extracts them without compiling
 // the procedure.
+//
+// Code is the procedure's official code. Level is the level of government that decides its cases, such as "commune".
+// Sector is its area of administration, such as land.
 type Heading struct {
 	Name         string
 	Version      int

@@ -9,8 +9,8 @@ import (
 // programs should call report.ReadIndicatorSet instead.
 //
 // The file name is used only in error messages. The check function validates the parsed data, for example each
-// detector's parameters. Its types are available as finding.IndicatorSetData and finding.Diagnostic. If the file is
-// invalid, the error is an *[Error] that lists the problems. The keys are:
+// detector's parameters. Other programs can declare it as func(finding.IndicatorSetData) []finding.Diagnostic. If the
+// file is invalid, the error is an *[Error] that lists the problems. The keys are:
 //
 //	language: 1
 //	framework: standard               # the indicator set's name

@@ -65,8 +65,7 @@ func (r *reader) limits(n *node, path string) []procedure.LimitDef {
 	}
 
 	var list []procedure.LimitDef
-	// n is always a list. Use oneOrList anyway, because it gives a lone item the list's own path, as the compiler's
-	// diagnostics do.
+	// oneOrList reports the only item of a list at the list's own path, which matches the compiler's diagnostics.
 	r.oneOrList(n, path, func(item *node, at string) {
 		if item.kind != mapNode {
 			if limit, ok := r.listedLimit(item, at); ok {

@@ -8,7 +8,7 @@ import (
 )
 
 // RoleNeed is a staffing requirement of a procedure: unless some officer has the role, cases can get stuck. It is used
-// to detect vacancies.
+// to detect vacancies. Staffing says whether each of the role's units needs such an officer, or only one of them.
 type RoleNeed struct {
 	Role  string
 	Title i18n.Text

@@ -90,11 +90,12 @@ func (s *shortForm) signerBefore(end int) int {
 	return s.lastOf(procedure.RankSigner, end)
 }
 
-// refuseAsDecided returns the transition with which the deciding step refuses a case on its own initiative. The step's
-// rules for a result apply to the refusal too. Anybody who may not sign the result may not sign the refusal. If a clerk
-// stamps and issues the result, the refusal also goes to that clerk.
+// refuseAsDecided returns the transition with which the deciding step refuses a case directly, without another step
+// proposing the refusal. The refusal follows the same rules as a result. Anybody who may not sign the result may not
+// sign the refusal.
 func (x *expansion) refuseAsDecided() procedure.TransitionDef {
 	m := refusal("refuse", "Từ chối", "Refuse", collectRefusalState)
+	// If a clerk stamps and issues the result in a later step, send the refusal to that clerk too.
 	if x.issuing != x.deciding {
 		m = procedure.TransitionDef{Event: m.Event, Title: m.Title, Needs: needsReason, To: sealRefusalState}
 	}

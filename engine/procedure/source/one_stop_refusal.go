@@ -61,8 +61,8 @@ func (x *expansion) addRefusal() {
 			sign = procedure.TransitionDef{Event: sign.Event, Title: sign.Title, To: sealRefusalState}
 		}
 
-		// The signing step's not_by separates duties by naming earlier events, but it does not name the proposal of a
-		// refusal. Keep the same separation here: nobody may sign a refusal that they proposed.
+		// NotBy bars the people who did certain earlier work from signing the result. If the procedure has such a rule,
+		// also bar whoever proposed a refusal from signing it.
 		if len(x.steps[signer].transition.NotBy) > 0 {
 			sign.NotBy = []string{"propose_refusal"}
 		}

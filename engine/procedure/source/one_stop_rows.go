@@ -91,11 +91,9 @@ func (s *shortForm) declareImpliedOffices() {
 	}
 }
 
-// joinOfficeRows rewrites the steps that are done by other offices. Another office does its work in a child case, while
+// joinOfficeRows merges the steps that are done by other offices. Another office does its work in a child case, while
 // the main case waits for the answer. Each run of consecutive steps at one office therefore becomes a single waiting
-// step in s.steps.
-//
-// The original steps, which the code calls rows, become the steps of the child case.
+// step in s.steps. The original steps (the rows) become the steps of the child case.
 func (s *shortForm) joinOfficeRows() {
 	var steps []step
 	stepOfRow := map[string]string{}
@@ -105,7 +103,8 @@ func (s *shortForm) joinOfficeRows() {
 		continuesRun := row.isAtOffice() && last >= 0 &&
 			steps[last].state.At == row.state.At && steps[last].pauses == row.pauses
 
-		// A merged row has no state of its own, so point back_to at the step that contains the row.
+		// backTo names the earlier row to which this row sends cases back. That row may have been merged, so use the
+		// name of the step that now contains it.
 		row.backTo = stepOfRow[row.backTo]
 		switch {
 		case continuesRun:
@@ -159,12 +158,12 @@ func (s *shortForm) joinRow(run *step, row step) {
 }
 
 // addRequestStep adds a step to the child case in which another office does its work. The row parameter is that
-// office's step, as written in the procedure file. The run parameter is the parent case's step that waits for the
-// office; its state.Steps lists the steps of the child case.
+// office's step in the procedure file. The run parameter is the step in which the parent case waits for the office; the
+// new step is appended to run.state.Steps.
 func (s *shortForm) addRequestStep(run *step, row step) {
-	// The step's time is now a share of the parent's total, such as "8 of 40 working hours". Pass on only the 8 hours,
-	// because the child case divides its own limit among its steps in proportion. A time without a single amount, such
-	// as "rest of the total", is left out.
+	// countRowTimes has rewritten the row's time limit as a share of the parent's total, such as "8 of 40 working
+	// hours". Keep only the 8 hours, because the child case works out its own shares. Omit a limit that is not a single
+	// amount, such as "rest of the total".
 	published := timesByClass{}
 	for _, class := range s.columns() {
 		if minutes := rowMinutes(row.times.in(class)); minutes > 0 {

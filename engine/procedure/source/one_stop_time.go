@@ -53,14 +53,14 @@ func (s *shortForm) columns() []string {
 // otherwise 5 days". If no class differs from the default, the result is just the default.
 func (s *shortForm) budgetOf(times timesByClass) procedure.BudgetDef {
 	usual := times[anyClass]
-	// A conditional list must end with a default limit, so none can be built without one. That happens if the step has
-	// no time, explains in words why it has none, or has an unresolved "within: as NAME".
+	// The list must end with a default limit. There is none if the step states no time, gives a reason for having no
+	// limit, or just refers to another limit by name.
 	if len(usual.Limits) == 0 {
 		return usual
 	}
 
-	// If any class differs, list every class, even those with the default time. Otherwise a district in two classes
-	// could get its total from one class and a step's limit from the other.
+	// If any class differs from the default, list every class that has limits anywhere in the file. A district can be
+	// in two classes, and must get its total and all its step limits from the same class.
 	columns := s.columns()
 	differs := func(class string) bool { return !slices.Equal(times.in(class).Limits, usual.Limits) }
 	if !slices.ContainsFunc(columns, differs) {
@@ -91,7 +91,7 @@ func (s *shortForm) countRowTimes() {
 
 // shareTotal rewrites the steps' time limits as shares of the case's total time, for one class of districts (such as
 // remote districts). For example, two steps of 8 and 32 working hours get "8 of 40" and "32 of 40" working hours. If a
-// case has less time than that, its steps' shares shrink in proportion.
+// case has only 20 hours in total, these steps then get 4 and 16.
 //
 // A step can say "within: as STEP" to share another step's time, which is then divided equally. A step without a time
 // limit gets the rest of the total. Waits of a fixed length, and steps that pause the case's timer, must not shrink and
@@ -128,8 +128,8 @@ func (s *shortForm) shareTotal(class string) {
 		within := row.times.in(class)
 		timeOf := cmp.Or(within.As, row.state.Name)
 		isStated := within.As != "" || len(within.Limits) > 0 || !within.Reason.IsZero()
-		// timeOf names the step whose time this step uses. It can also name the case's timer, as in "within: as legal".
-		// Such a step gets the rest of the total, like a step without a time.
+		// timeOf names the step whose time this step uses, normally the step itself. If the file says "within: as
+		// legal", timeOf names the timer for the whole case instead, and the step gets the rest of the total.
 		switch {
 		case minutes[timeOf] > 0:
 			// Give the step at least one minute, even if the division rounds down to zero.

@@ -31,12 +31,11 @@ func (x *expansion) addTimer() {
 		timer.WarnAt = defaultWarning(timer.Within.Limits)
 	}
 
-	// The timer does not run while the applicant must supply missing documents. For each step that can ask for them (an
-	// asker), choose between stopping and pausing. A stopped timer restarts from zero when the case returns to the
-	// asker.
+	// x.askers lists the steps that can ask the applicant for missing documents. While the case waits for those
+	// documents, the timer normally stops, and it restarts from zero when the case returns to the step that asked.
 	//
-	// Only pause the timer if a wait for the applicant or for a date precedes the asker. The work before that wait is
-	// not repeated, so a restart would grant its time twice.
+	// If that step comes after a wait for the applicant or for a date, the timer pauses instead. The work before that
+	// wait is not repeated, so the case does not need its whole time again.
 	restarting := []string{x.firstCountedFrom(x.reissuingStep())}
 	for i, asker := range x.askers {
 		if lastStep(x.steps[:asker], (*step).isWait) >= 0 {

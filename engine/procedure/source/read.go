@@ -226,8 +226,8 @@ func (r *reader) strings(n *node, path string) []string {
 	r.oneOrList(n, path, func(item *node, at string) {
 		s := r.str(item, at, wantString)
 		if item.plain && item.kind == textNode { // other kinds have already been reported
-			// Inside [ ], YAML has already split the item at the comma, so only the wording of the second part reveals
-			// the mistake.
+			// Inside [ ], the comma is already gone. Assume a split if this item starts like the second half of a
+			// citation, such as "Article 7".
 			wasSplitOff := len(list) > 0 && n.flow && startsProvision(s)
 			if wasSplitOff || strings.Contains(s, ", ") {
 				r.addError("C38", at).Hint = hintItem

@@ -89,9 +89,9 @@ func (s *shortForm) checkStep(r *reader, row *step) {
 		r.addError("C04", path+".owner", "owner", wantKey)
 	}
 
-	// A step with special limits for classes of districts also needs a limit for all other districts. An ordinary step
-	// can omit it, and gets the rest of the total time. A step must state it if the step waits, pauses the timer, or
-	// explains in words why it has no limit.
+	// If a step has special limits for some classes of districts, it must be clear what the other districts get. By
+	// default, they get the rest of the total time. That default does not apply to a step that waits, pauses the timer,
+	// or gives a reason for having no limit, so such a step must state a limit.
 	s.checkClasses(r, row.times, path+".within_in")
 	within := row.times[anyClass]
 	lacksLimit := len(within.Limits) == 0 && (row.pauses || row.isWait() || !within.Reason.IsZero())
@@ -106,8 +106,8 @@ func (s *shortForm) checkStep(r *reader, row *step) {
 		}
 	}
 
-	// Skip the hand-over, which may also be marked as a wait, because checkStepNames and checkDecidingStep have checked
-	// it.
+	// Skip the last step, in which the applicant collects the result. It may be marked as a wait, but checkStepNames
+	// and checkDecidingStep have already checked it.
 	if row.isWait() && row.state.Name != collectState {
 		checkWait(r, row, path)
 	}

@@ -16,12 +16,15 @@ import (
 // cells are not validated, so a mistake is kept until the author fixes it.
 type Table struct {
 	Name, Version, Title string
-	Total, Fee           string
-	Online               bool
-	Codes                []string
-	Basis, Unverified    []string
-	Steps                []TableStep
-	Documents, Fields    []TableItem
+	// Total is the time limit for a whole case.
+	Total, Fee string
+	Online     bool
+	// Codes holds the codes under which the procedure is registered nationally.
+	Codes []string
+	// Basis lists the legal provisions, and Unverified lists the points that no lawyer has confirmed.
+	Basis, Unverified []string
+	Steps             []TableStep
+	Documents, Fields []TableItem
 	// Classes lists the classes of districts that may have their own time limits, such as remote districts.
 	Classes []TableClass
 	// Offices lists the choices for [TableStep.Office]: the titles of the file's offices, and of its fields that hold a
@@ -34,6 +37,7 @@ type Table struct {
 	// Decider.
 	Decider string
 
+	// text is the file as it was read, and lang is the language of the cells.
 	text []byte
 	lang i18n.Lang
 }

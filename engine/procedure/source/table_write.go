@@ -182,10 +182,12 @@ func (t *Table) takeRows(old *node) []pair {
 		}
 
 		row := old.take(cells.Name)
+		// The name "collect" is reserved for a last step without a time limit, in which the applicant collects the
+		// result. Rename the step if it no longer fits that description.
 		if cells.Name == collectState && !t.canBeHandOver(i) {
-			row.key.text = "" // it becomes an ordinary step, so it needs another name
+			row.key.text = ""
 		}
-		if row.key.text == "" { // a new step, or the former hand-over
+		if row.key.text == "" { // a new or renamed step; "buoc" (step) is the fallback name
 			row.key.text = nameFor(cells.Duty, "buoc", isTaken)
 			taken.pairs = append(taken.pairs, row)
 		}
@@ -298,12 +300,12 @@ func (t *Table) putOwners(root *node, rows []pair, classify func(string) string)
 	}
 }
 
-// declareRole declares a role with the given title in a procedure file, and returns the role's name. It uses the
-// proposed name if it can, and replaces any title that this role already has.
+// declareRole declares a role with the given title in a procedure file, and returns the role's name. Normally that is
+// the proposed name, and any title that this role already has is replaced.
 //
-// It generates a new name if none is proposed. It also does so if the used map shows that another step has the proposed
-// role, because that step would be retitled too. The front desk and names such as "head@finance" have a fixed meaning,
-// so they are used even if another step has them.
+// Replacing a title affects every step that the role owns. So declareRole generates a new name if the proposed role
+// already owns a step (used[proposed] is true), or if no name is proposed. The exceptions are the front desk and roles
+// of the form rank@department, such as "head@finance". Their names have a fixed meaning, so they are always kept.
 func declareRole(root *node, title, proposed string, used map[string]bool) (role string) {
 	roles := cmp.Or(root.get("roles"), &node{kind: mapNode})
 	mayBeRetitled := !used[proposed] || proposed == deskRole || strings.Contains(proposed, "@")
@@ -363,9 +365,11 @@ func dropReferences(steps *node, removed []pair) {
 	}
 }
 
-// putItems writes t.Documents and t.Fields into the YAML tree root, and updates the steps and input lists that refer to
-// them.
+// putItems writes the table's documents and data fields into root, the YAML tree of a procedure file. It also updates
+// the places that refer to them, such as each step's list of inputs.
 func (t *Table) putItems(root *node) {
+	// putSection notes here which items are new, removed, or changed between required and optional. "paper" and "field"
+	// are fallback names for new items.
 	changes := map[string]string{}
 	documents := t.putSection(root, "documents", "paper", t.Documents, changes)
 	fields := t.putSection(root, "data", "field", t.Fields, changes)

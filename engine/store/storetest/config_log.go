@@ -198,6 +198,8 @@ var leaseChecks = []Check{
 	}},
 }
 
+// itemChecks tests a store's key-value storage, [store.Items].
+//
 //i18n:keep sample
 var itemChecks = []Check{
 	{Name: "items are replaced and erased by kind and name", Run: func(t testing.TB, s store.Store) {

@@ -97,8 +97,8 @@ func (s *Faulty) Fired() bool {
 	return s.fired
 }
 
-// enter records a call of the store method named op, and decides whether the call must fail. If so, it returns the
-// injected fault and true.
+// enter records a call of the store method named op, and decides whether the injected fault applies to it. If so, it
+// returns the fault and true, and the call must fail. The receiver lists the districts that the call involves.
 func (t target) enter(op string) (Fault, bool) {
 	faulty := t.faulty
 	faulty.mu.Lock()
@@ -110,8 +110,8 @@ func (t target) enter(op string) (Fault, bool) {
 	}
 
 	if faulty.fault.District != "" {
-		// Simulate one machine being down. A call that involves all districts ("") or several districts is assumed to
-		// need that machine too.
+		// The fault simulates an outage of the database machine that holds one district. Fail the calls for that
+		// district, and also any call for several districts or for all of them ("").
 		isHit := slices.ContainsFunc(t.districts, func(name string) bool {
 			return name == faulty.fault.District || name == "" || name != t.districts[0]
 		})

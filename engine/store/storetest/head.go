@@ -24,7 +24,7 @@ func checkHead(t testing.TB, db store.Store) {
 	win(t, db, change("busy", id(3), 0, 7, uuid.Nil))
 	setWake(t, db, "other", 1, 0, hour(10))
 
-	// store.District has no field for the cursor "feed", so its value must not appear in any field.
+	// The cursor "feed" is a decoy. store.District has no field for it, so its value must not appear in the result.
 	cursors := map[string]int64{
 		store.DeliveryCursor: 2, store.SummaryCursor: 3, store.CorrectionCursor: 4, store.RenewalCursor: 9 << 40,
 		"feed": 5,
@@ -34,7 +34,8 @@ func checkHead(t testing.TB, db store.Store) {
 	}
 	ok(t, db.SetCursor(ctx, "other", store.SummaryCursor, 0, 1))
 
-	// NextRenewal covers only the summaries of the lowest edition, so the earlier time in edition 8 must be ignored.
+	// Store summaries with different versions (editions) and refresh times. District.NextRenewal must be the earliest
+	// refresh time in the lowest version, so "busy" must report hour 40 from version 7, not hour 5 from version 8.
 	setRenewal(t, db, "busy", 1, 7, hour(50))
 	setRenewal(t, db, "busy", 2, 7, hour(40))
 	setRenewal(t, db, "busy", 3, 8, hour(5))

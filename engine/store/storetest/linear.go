@@ -52,7 +52,7 @@ type workload struct {
 func checkLinearizable(t testing.TB, s store.Store) {
 	history := runCallers(t, s)
 	wantLogged(t, s, history)
-	if !t.Failed() { // if the log is wrong, the search would also fail, but slowly
+	if !t.Failed() { // after a failure, skip the slow search for a valid order of the calls
 		wantLinearizable(t, history)
 	}
 }
@@ -325,7 +325,8 @@ func (c *caller) recentChange() (store.Change, bool) {
 // draw returns a random change to commit in the linearizability check. The change is usually new, and is based on the
 // state of the case that this client last saw. One time in five, it is a retry of a recent change.
 //
-// Each new change has a unique Row.Follows, so that a later read shows which of two competing changes was stored.
+// The test uses the field Row.Follows as a label, and gives it a unique value in each new change. A later read then
+// shows which of two competing changes was stored.
 func (c *caller) draw() store.Change {
 	// A change that is sent again imitates a retry, which may race with the first attempt.
 	if c.rnd.Intn(5) == 0 {
@@ -418,7 +419,7 @@ func (s caseState) step(in opInput, out opOutput) (bool, caseState) {
 
 // stepCommit is the part of the linearizability model that handles commits. It reports whether a correct store could
 // answer the change with the given outcome. The receiver is the case's state before the commit, and the second result
-// is the state after it.
+// is the state after it. In that state, s.last lists the commands accepted so far.
 func (s caseState) stepCommit(c *store.Change, caseID uuid.UUID, outcome store.Outcome) (bool, caseState) {
 	// Check for a repeated command before checking for a conflict, because the retry of a committed change is also
 	// stale.
@@ -429,7 +430,7 @@ func (s caseState) stepCommit(c *store.Change, caseID uuid.UUID, outcome store.O
 		}
 	}
 
-	// A conflict must report configuration log position 1, because each test district has only the record from enrol.
+	// A conflict also reports the length of the district's configuration log, which is always 1 in this test.
 	isStale := s.row.Seq != c.Expect || !s.row.At.Equal(c.Since)
 	if isStale {
 		return outcome.Kind == store.Conflict && outcome.Seq == s.row.Seq && outcome.ConfigLog == 1, s

@@ -130,8 +130,8 @@ func (m *model) draw(rt *rapid.T, name string, district *modelDistrict) store.Ch
 
 	ch := change(name, caseID, expect, rapid.IntRange(1, 3).Draw(rt, "entries"), command)
 	ch.Row.At = district.last.Add(time.Duration(rapid.IntRange(-3, 5).Draw(rt, "minutes")) * time.Minute)
-	// A draw of 8 or 9, divided by 8, gives 1, which makes the change miss the last configuration record. Below, a
-	// negative draw sets no timer.
+	// About one change in five has not seen the last configuration record (the quotient is 1 for 8 and 9, and otherwise
+	// 0). Some changes get no timer.
 	ch.ConfigLog = int64(len(district.configLog) - rapid.IntRange(0, 9).Draw(rt, "behind the configuration log")/8)
 	if wake := rapid.IntRange(-2, 20).Draw(rt, "wake"); wake >= 0 {
 		ch.Row.Wake = ch.Row.At.Add(time.Duration(wake) * time.Minute)

@@ -14,6 +14,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// privateChecks tests how a store keeps, finds and erases personal data ([store.PrivateValue]). A handle is a keyed
+// hash that identifies an applicant, and a district's secret is the key. A value whose name begins with "@find" is a
+// searchable copy of another value.
+//
 //i18n:keep sample
 var privateChecks = []Check{
 	{Name: "private values are stored and erased without changing the journal", Run: func(t testing.TB, s store.Store) {

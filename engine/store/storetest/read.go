@@ -11,6 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
+// readChecks tests how a store reads rows, journals and districts. It also covers a case's dependents (its personal
+// values and summary) and its followers (later cases that correct, repeat or appeal it).
+//
 //i18n:keep sample
 var readChecks = []Check{
 	{Name: "what is not there is not found", Run: func(t testing.TB, s store.Store) {

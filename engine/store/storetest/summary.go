@@ -167,8 +167,9 @@ func checkSummaryQueries(t testing.TB, db store.Store) {
 	_, err := db.Summaries(ctx, store.SummaryQuery{District: "d1"}) // a query needs a limit
 	wantError(t, err, store.ErrInvalid)
 
-	// Every grouping separates open cases from granted cases. The rows have one month, one value of Found and two
-	// procedures. The open cases are also in two units, which gives the last grouping 2*2 + 2 groups.
+	// The last argument is the expected number of groups. Every grouping separates open cases from granted cases.
+	// Grouping by procedure doubles that, but all rows have the same Month and Found. Grouping by unit as well splits
+	// only the open cases, which gives 4 open and 2 granted groups.
 	wantGroups(t, db, store.Grouping{Found: true}, 2)
 	wantGroups(t, db, store.Grouping{Procedure: true}, 4)
 	wantGroups(t, db, store.Grouping{Month: true, Found: true}, 2)
@@ -268,7 +269,8 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	var rows []store.Summary
 	for i := range 24 {
 		ch := opening("d1", i, []string{"A-1201-", "A-1202-", ""}[i%3])
-		// A search must match the search value, and not the field "name" from which it is derived.
+		// A search must look only at the searchable copy of a name ("@find>name"), and not at the original ("name").
+		// The two differ here, so that a mix-up shows.
 		ch.Private = []store.PrivateValue{
 			{Seq: 1, Name: "@find>name", Value: []byte(names[i%4])},
 			{Seq: 1, Name: "name", Value: []byte("nguyen")},
@@ -302,7 +304,7 @@ func checkSummarySearch(t testing.TB, db store.Store) {
 	win(t, db, many)
 	wantSearches(t, db, rows)
 
-	// Erasing the field also removes its search value, which leaves five of the six cases named "nguyen van an".
+	// Erasing "name" also erases its searchable copy. That leaves five of the six cases named "nguyen van an".
 	erased, err := db.Erase(ctx, "d1", id(4), math.MaxInt64, "name")
 	ok(t, err)
 	same(t, "erased", erased, 1)

@@ -227,12 +227,11 @@ func WithoutHidden[T any](ctx context.Context, c *Checker, items []T, key func(*
 	return shown, nil
 }
 
-// SearchPastHidden searches one district for up to limit cases, without counting the cases that are hidden from the
-// caller. Otherwise hidden cases could push a visible case out of the result, which would reveal that they exist.
+// SearchPastHidden searches one district for up to limit cases, not counting the cases that are hidden from the caller.
+// Hidden cases must not use up the limit, because a short result would reveal that they exist.
 //
-// The log parameter is the district's id, and search may be called several times with a growing limit. If the first
-// search finds fewer than limit cases, they are returned unfiltered, so the calling code must still remove hidden
-// cases.
+// The log parameter is the district's id. The search function may be called several times, with a growing limit. A
+// result of fewer than limit cases may still include hidden cases, so the calling code must filter it.
 func (c *Checker) SearchPastHidden(
 	ctx context.Context, log string, limit int, search func(limit int) ([]uuid.UUID, error),
 ) ([]uuid.UUID, error) {

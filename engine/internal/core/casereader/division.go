@@ -15,11 +15,12 @@ var personalRoles = []string{
 	"one_stop", "reception", "inspector", "decider", organisation.Administrator, organisation.Auditor,
 }
 
-// divisionsOf lists the units that a province prescribes for each of its wards (local districts). The list is used to
-// assign imported procedures to units; see [view.Catalogue.Divisions].
+// divisionsOf lists the units that a province prescribes for each of its wards (local districts), so that imported
+// procedures can be matched to them.
 //
-// Some role names stand for a whole unit, such as "kinh_te" for the economic office. Each unit gets one Choice for each
-// such name, followed by one Choice with only its title. Role names that describe a person's job or rank are skipped.
+// A procedure refers to a unit by a role name, such as "kinh_te" for the economic office. The result has one Choice for
+// each such name, with the name as its Value and the unit's title as its Title. Each unit also gets a final Choice with
+// an empty Value. Names that describe a person, such as "head" or "head@kinh_te", are skipped.
 func divisionsOf(wards *organisation.Wards) (divisions []view.Choice) {
 	for _, unit := range wards.Units {
 		for _, binding := range wards.Roles {

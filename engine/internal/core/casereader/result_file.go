@@ -6,9 +6,9 @@ import (
 	"github.com/motcua/motcua/engine/internal/presenter"
 )
 
-// AddResultFiles checks whether applicants can download a result, such as a certificate, from a child case. The status
-// message can then say that the result is online. The roots parameter lists the applicants' top-level cases.
-// AddResultFiles sets DescendantHasResultFile in each root whose descendants have such a file.
+// AddResultFiles finds out whether an application's result, such as a certificate, can be downloaded from one of its
+// child cases. If so, it sets DescendantHasResultFile in the top-level case (root), so that messages to the applicant
+// can say that the result is online.
 //
 // A root is checked only if it is decided, its applicant wants the result online, and it has no result file of its own.
 // The roots must be distinct, and must have their histories and personal data loaded.
@@ -33,7 +33,8 @@ func (r *Reader) AddResultFiles(ctx context.Context, roots ...*presenter.Case) e
 		}
 	}
 
-	// Load the personal data of the children that give a result, because a case's list of files is stored there.
+	// The givers are the descendants that have produced a result for the applicant. Load their personal data, which
+	// includes their lists of files.
 	if err := r.AddPrivateToEach(ctx, givers); err != nil {
 		return err
 	}

@@ -32,12 +32,13 @@ type builder struct {
 	descending  bool
 	logCount    int               // the number of districts whose cases are merged
 	search      store.SearchTerms // the parsed Query.Text, or else one value from Query.Values
-	// office is set if Query.Text is a case number. It holds the normalised text before the date, such as "h2912".
+	// office is set if Query.Text is a case number. It holds the number's office code in normalised form, such as
+	// "h2912" for "H29.12".
 	office       string
 	successors   []store.Key // if Query.Text is a case number, the cases to which that case was transferred
 	directBudget int         // how many more matches a text search may load up front, before it uses streams
-	receivers    []string    // ReportFilter.TakenInBy, and the districts that were merged into it
-	passers      []string    // for ReportFilter.PassedIn, the districts that must be at fault, or nil for any
+	receivers    []string    // the district whose front desk ReportFilter.TakenInBy names, and those merged into it
+	passers      []string    // ReportFilter.PassedIn lists buck-passing by these districts, or by any if nil
 	loaded       []Item
 	streams      []*summaryStream
 	worklist     *view.Worklist // if not nil, an officer's work is collected here instead of in streams
@@ -114,9 +115,9 @@ func (b *builder) collect(ctx context.Context, district string) error {
 	if err != nil {
 		return err
 	}
-	// PassedIn lists the cases in which the given district passed the buck. That can happen in another district's case,
-	// so search all districts. Do not widen the search if Charged names a unit, because a unit's count covers only its
-	// own district's cases.
+	// PassedIn lists the cases in which the given district passed the buck. It may have done so in another district's
+	// case, so search all districts. If Charged narrows the list to one unit, do not widen the search, because reports
+	// count only a unit's buck-passing in its own district's cases.
 	if b.query.Report.PassedIn != "" && district != "" && b.query.Report.Charged == "" {
 		b.passers = logs
 		logs, err = b.LogsInScope(ctx, b.Source, "")
@@ -149,8 +150,8 @@ func (b *builder) collect(ctx context.Context, district string) error {
 		}
 	}
 
-	// An empty worklist may mean that the officer does not exist, which is an error. Skip the check if there is a
-	// stream, even an empty one, because streams are added only for the officer's units.
+	// If an officer's worklist (Mine) is empty, check that the officer exists. A worklist has a stream for each of the
+	// officer's units, so any stream already proves that.
 	foundNothing := len(b.loaded) == 0 && len(b.streams) == 0
 	if b.query.Mine != "" && foundNothing {
 		if err := b.checkOfficerIsListed(ctx, logs); err != nil {
@@ -232,10 +233,11 @@ func (b *builder) collectProjected(ctx context.Context, district string, ids []u
 // collectFromSummaries is the general way to gather a district's candidate cases. It adds streams that read the stored
 // case summaries (the store's index rows) page by page.
 //
-// The streams could miss two kinds of case, so it loads these directly:
+// The streams could miss some cases, so it loads these directly:
 //
-//   - cases whose summaries are out of date;
-//   - cases that Query.Text names by a client-chosen key, or by the number of an earlier case of the same application.
+//   - Cases whose summaries are out of date.
+//   - Cases whose key is Query.Text. A key is an identifier that a client chose when opening the case.
+//   - Cases that continue an earlier case, as after a transfer, if Query.Text is the earlier case's key or number.
 func (b *builder) collectFromSummaries(ctx context.Context, district string) error {
 	if err := b.ProjectDistrict(ctx, district); err != nil {
 		return err
@@ -251,9 +253,9 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 
 	b.separateEnded(b.addStream(district, setOf(slices.Concat(changed, keyed))))
 
-	// The store matches the search terms only against the streams, so each case with a stale summary must be checked
-	// separately. There are many such cases if no server is writing summaries, or in a query about the past. One search
-	// of the index is then cheaper than reading the personal data of each case.
+	// The store applies a text search only to the streams, so the cases with stale summaries must be checked here. If
+	// there are many, one search of the index is cheaper than reading the personal data of each. That happens in a
+	// query about the past, or if no server is writing summaries.
 	needsTextCheck := b.search != store.SearchTerms{}
 	if needsTextCheck && len(changed) > snapshot.PageSize {
 		ids, err := b.searchIDs(ctx, district, math.MaxInt32)
@@ -270,8 +272,8 @@ func (b *builder) collectFromSummaries(ctx context.Context, district string) err
 	if err := b.collectByID(ctx, district, toLoad); err != nil {
 		return err
 	}
-	// The flag makes matchesText compare the case's personal data with the text. It is also set on the cases that were
-	// found by key. That is harmless, because matchesText accepts them before it looks at the flag.
+	// Tell matchesText whether it must still compare these cases' personal data with the text. A case that was found by
+	// its key matches either way.
 	for i := firstNew; i < len(b.loaded); i++ {
 		b.loaded[i].needsTextCheck = needsTextCheck
 	}

@@ -86,13 +86,14 @@ func (b *builder) keepMatching(ctx context.Context, filter store.SummaryQuery, f
 // the desk's district and the districts that were merged into it.
 func (b *builder) asksForTakenIn(logs []string) bool {
 	query := b.query
-	// A filter by officer reveals that officer's work log. Do not apply it in other districts: the caller's permission
-	// covers only this district, and elsewhere the same id means somebody else.
+	// These filters list the work of one officer. The caller may see that only in this district, and in another
+	// district the officer's id could mean somebody else.
 	asksForWorkLog := query.Report.Worker != "" || strings.HasPrefix(query.Report.Charged, officerMark)
 	switch {
 	case !b.AdmitsDesks || query.Report.Sample != nil || asksForWorkLog:
-		// A desk has access to other districts only in API methods that set AdmitsDesks. A random sample must be
-		// reproducible from its response, which does not record the state of the other districts.
+		// A desk has access to other districts only in API methods that set AdmitsDesks. A random sample stays within
+		// the district, because its response records only this district's state, from which the draw must be
+		// repeatable.
 		return false
 	case query.Report.TakenInBy != "":
 		// If the filter names another district's desk, it only narrows this district's own cases.

@@ -72,12 +72,12 @@ func mayFollowUp(org *organisation.View, officer string, summary *store.Summary,
 		return true
 	}
 
-	// The heads above were computed for all the findings together, but a single finding may go to somebody else. For
-	// example, findings on two sibling units go to the head of each unit, not to their common superior. So check
-	// whether any unit alone would give different heads.
+	// HeadsOver treated all the findings as one, but each is escalated separately. For example, findings on two sibling
+	// units go to the head of each unit, not to their common superior. So return true if any unit alone would give
+	// different heads.
 	//
-	// The summary has an empty unit name for a finding that names nobody, concerns forwarding, or names somebody
-	// without a unit. It does not say who gets such a finding, so the officer may.
+	// Also return true for an empty unit name, which means that the summary cannot show who gets the finding. The
+	// finding then names nobody, concerns forwarding, or names somebody without a unit.
 	mayGoElsewhere := func(unit string) bool {
 		return unit == "" || !slices.Equal(org.HeadsOver([]string{unit}, nil, now), heads)
 	}

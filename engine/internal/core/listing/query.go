@@ -140,8 +140,8 @@ const officerMark = "officer:"
 func (l *Lister) resolveCharged(ctx context.Context, district string, query *view.Query) (string, error) {
 	typed := strings.TrimSpace(query.Report.Charged)
 	unit, unitErr := l.find.Resolve(ctx, errs.NounUnit, district, "", typed)
-	// An exact unit id takes precedence over any officer. Blank text also matches here, because a failed lookup returns
-	// "". The lookup's error is then returned.
+	// An exact unit id takes precedence over any officer. Blank text also takes this branch, and returns the lookup's
+	// error, because a failed lookup gives "".
 	if unit == typed {
 		query.Report.Charged = unit
 		return district, errmap.AsInvalid(unitErr)
@@ -151,8 +151,8 @@ func (l *Lister) resolveCharged(ctx context.Context, district string, query *vie
 	officersDistrict, officer, officerErr := l.resolveOfficerIn(ctx, district, typed)
 	fitsNoUnit := errors.Is(unitErr, errs.ErrNotFound)
 	fitsNoOfficer := errors.Is(officerErr, errs.ErrNotFound)
-	// The text means an officer if it is exactly that officer's id. If no unit matches, use any result of the officer
-	// search except "not found", including an error for an ambiguous name. Otherwise use the result of the unit search.
+	// Choose the officer if the text is exactly an officer's id. Also do so if it matches no unit but at least one
+	// officer. In all other cases, the unit search decides.
 	meansOfficer := officer == typed || (fitsNoUnit && !fitsNoOfficer)
 	if !meansOfficer {
 		query.Report.Charged = unit

@@ -76,8 +76,8 @@ func (b *builder) addStream(district string, loaded map[uuid.UUID]bool) *summary
 // read them more efficiently that way. There are two such situations:
 //
 //   - The list is sorted by due date. The store's index of due dates covers only open cases.
-//   - The query has a reporting period whose dates can exclude ended cases, but not open ones. separateEnded then adds
-//     those dates to the filter for the ended cases.
+//   - The query has a period filter that can match an open case however long ago it last changed; see lastingPeriods.
+//     Only the stream of ended cases can then be limited to the period's dates, and separateEnded limits it.
 func (b *builder) separateEnded(stream *summaryStream) {
 	periods := b.lastingPeriods()
 	ended := stream

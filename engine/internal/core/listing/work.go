@@ -103,9 +103,9 @@ func (b *builder) addOpenConfidential(ctx context.Context, district *presenter.D
 
 	org := district.Organisation()
 	for _, name := range names {
-		// Skip the procedures that the district has never run, to save a query for each. Do not skip a request for an
-		// opinion if other districts may ask this one. Such a case is opened here, under a procedure that the asking
-		// district runs.
+		// Skip the procedures that the district has never run, to save a query for each. The exception is a request for
+		// advice (an opinion) from another district. Such a case is opened here, but belongs to a procedure that the
+		// other district runs.
 		adoptedName, opinion := procedure.SplitRequest(name)
 		mayBeAsked := opinion != "" && (org.Province() != "" || len(org.Answers()) > 0)
 		if !mayBeAsked && len(district.ConfigLog.Timeline.Versions(adoptedName)) == 0 {
@@ -133,11 +133,12 @@ type workload struct {
 	// admits marks, by case id, the confidential cases that are stuck until somebody is given access. It marks only
 	// those to which the officer may grant access.
 	admits map[string]bool
-	asked  map[uuid.UUID]bool // the result of casesAwaitingAnswer
+	asked  map[uuid.UUID]bool // cases that may need a response; true if the officer owes an explanation
 }
 
 // newWorkload returns a workload, which decides which cases of a district belong on the officer's worklist at the given
-// time. Its admits and asked maps depend on the cases, and must be filled in before use.
+// time. Before it is used, collectWork must record which cases await the officer's answer (asked). keepLoadedWork must
+// record to which confidential cases the officer must grant access (admits).
 func newWorkload(district *presenter.District, officer string, now time.Time) *workload {
 	org := district.Organisation()
 	w := &workload{
@@ -237,7 +238,8 @@ const noOwner = -1
 func (w *workload) ownerOf(item *Item) int {
 	assignee := deref(item.View.Assignee)
 	isOpen := item.View.Outcome == nil
-	// An officer who asked for an opinion cannot give it, even as a substitute for somebody else.
+	// The case may be a request for advice (an opinion). The officer who made the request may not answer it, even as a
+	// substitute for somebody else.
 	if !isOpen || !slices.Contains(w.units, assignee.Unit) || item.isOpinionAskedBy(w.people[0]) {
 		return noOwner
 	}
@@ -257,9 +259,8 @@ func (w *workload) ownerOf(item *Item) int {
 // whyWithoutOwner returns the reason to show a case on an officer's worklist although the officer neither holds it nor
 // may claim it. For example, a unit's head sees the cases of an officer who is on leave.
 //
-// If it finds no reason, it returns WhyAsked, which means that the officer owes an explanation or must confirm a
-// correction. whyWithoutOwner does not check that. workload.includes does, and drops the case if the officer owes
-// neither.
+// If no such reason applies, it returns WhyAsked. workload.includes then lists the case only if the officer must give
+// an explanation or confirm a correction.
 func (w *workload) whyWithoutOwner(item *Item) view.WorkReason {
 	c := item.View
 	assignee := deref(c.Assignee)
@@ -271,20 +272,20 @@ func (w *workload) whyWithoutOwner(item *Item) view.WorkReason {
 	isUnlocked := assignee.Returned || assignee.AutoAssigned
 	mayNeedTakeOver := isUnlocked && (!w.isWaiting(c) || !w.org.IsCovered(officer, w.now))
 
-	// Whoever is in charge of the unit sees the cases that would otherwise be left unattended:
+	// The head of the unit sees a case that is unattended for one of these reasons:
 	//
 	//   - nobody in the unit can claim the case;
 	//   - its officer is away without a substitute;
 	//   - nobody has claimed the case, and it is not waiting.
 	//
-	// The case may be a request for an opinion that the head made personally. The first two reasons still apply then,
-	// because the head may assign the request to somebody else.
+	// The case may be the head's own request for the unit's advice (an opinion). The first two reasons still apply,
+	// because the head can assign the request to somebody else.
 	switch {
 	case assignee.Vacant && w.leads(assignee.Unit):
 		return view.WhyVacant
 	case isOpen && !w.org.IsCovered(officer, w.now) && w.leads(assignee.Unit):
 		return view.WhyAbsent
-	case item.isOpinionAskedBy(w.people[0]): // whoever asked for an opinion cannot give it, even as the unit's head
+	case item.isOpinionAskedBy(w.people[0]): // the worklist's officer (people[0]) may not answer their own request
 		return view.WhyAsked
 	case awaitsClaim && w.leads(assignee.Unit):
 		return view.WhyUnclaimed
@@ -311,15 +312,13 @@ func (item *Item) isOpinionAskedBy(person string) bool {
 // for explanations that nobody answers would accumulate year after year.
 const endedCaseLifetime = 90 * 24 * time.Hour
 
-// casesAwaitingAnswer finds the cases of a district that may need a response from the officer named by Query.Mine. The
-// result maps each such case to the kind of response:
-//
-//   - true: a head has asked the officer for an explanation;
-//   - false: a correction awaits confirmation, though perhaps not by this officer.
+// casesAwaitingAnswer finds the cases of a district that may need a response from the officer named by Query.Mine. Each
+// such case is a key in the result. The value is true if a head has asked the officer for an explanation. It is false
+// if the case is included only because a correction awaits somebody's confirmation.
 //
 // It uses the store's index, and omits ended cases that last changed more than endedCaseLifetime ago. The changed
-// parameter lists the cases for which the index is out of date. Their journals are read instead, but are checked only
-// for explanations.
+// parameter lists the cases for which the index is out of date. Such a case is included only if its journal shows that
+// the officer owes an explanation.
 func (b *builder) casesAwaitingAnswer(
 	ctx context.Context, district string, changed []uuid.UUID,
 ) (map[uuid.UUID]bool, error) {

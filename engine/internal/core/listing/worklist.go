@@ -71,14 +71,15 @@ type workIndex struct {
 	recent []store.Summary      // the summaries of the most recently opened cases
 }
 
-// indexedCase is an open case in a [workIndex]. Only summary is set at first. The other fields are filled in when a
-// worklist first needs them.
+// indexedCase is an open case in a [workIndex], the cache from which worklists are built. The summary field is the
+// case's index row in the store. The other fields are filled in on first use: worklist holds the details that a
+// worklist shows, decoded from summary, and number is the case number.
 type indexedCase struct {
 	summary  store.Summary
 	worklist *record.WorklistRow
 	number   string
-	// goesTo caches whether the case has a finding that a unit head must follow up. The key is the head's district and
-	// officer id.
+	// goesTo caches whether a unit's head must follow up a delay or buck-passing in the case. The key is the head's
+	// district and officer id.
 	goesTo map[[2]string]bool
 }
 
@@ -109,11 +110,12 @@ func (b *builder) workIndexes() *cache.Recent[string, *workIndex] {
 	return indexes
 }
 
-// addLogToWorklist adds one district's cases and counts to the officer's worklist, b.worklist. It takes the open cases
-// from a cache, so that few journals need to be read.
+// addLogToWorklist adds one district's cases to an officer's worklist, b.worklist. It also updates the worklist's
+// totals: cases per assignee, recent applications, and cases that the officer must follow up as a unit's head. It takes
+// the open cases from a cache, so that few journals need to be read.
 //
-// The upFront set holds the ids of the cases that are already in b.loaded. addLogToWorklist includes those cases in the
-// counts, but leaves it to [Lister.Worklist] to list them. Any further cases that it has to load are added to the set.
+// The upFront set holds the ids of the cases in b.loaded, and grows if more must be loaded. Those cases are only added
+// to the totals here. [Lister.Worklist] lists them later.
 func (b *builder) addLogToWorklist(
 	ctx context.Context, district *presenter.District, work *workload, upFront map[uuid.UUID]bool,
 ) error {
@@ -164,9 +166,10 @@ func (b *builder) renewIndex(ctx context.Context, index *workIndex, log string) 
 	}
 	head := heads[0]
 
-	// Skip the read if head, the store's record of the district's progress, is unchanged. Its Summarised field advances
-	// when new entries are summarised. Summaries are also recomputed periodically without new entries. Renewed and
-	// NextRenewal reveal nearly all such changes, and reading again after a minute catches the rest.
+	// Skip the read if the summaries are unchanged, judging by head, the store's record of the district.
+	// head.Summarised advances when new journal entries are summarised. A summary can also be recomputed (renewed)
+	// without a new entry, which nearly always changes head.Renewed or head.NextRenewal. To catch the exceptions, read
+	// again after a minute.
 	hasSameConfigLog := head.ConfigLog == index.head.ConfigLog
 	mayBeRenewed := head.Renewed != index.head.Renewed || !head.NextRenewal.Equal(index.head.NextRenewal) ||
 		b.At.Sub(index.readAt).Abs() >= time.Minute
@@ -230,12 +233,12 @@ func (index *workIndex) noteLeave(org *organisation.View, now time.Time) {
 	}
 }
 
-// decodeWorklistRows prepares the cached open cases of the officer's units for a worklist. Each case's stored summary
-// contains an outline: the few details that a worklist shows, encoded as JSON. decodeWorklistRows decodes the outline
-// into the case's worklist field.
+// decodeWorklistRows prepares the cached open cases of the officer's units for a worklist. A case's stored summary
+// contains, as JSON, the few details that a worklist shows. decodeWorklistRows decodes them into the case's worklist
+// field.
 //
-// The upFront set holds the cases that are already loaded, which are skipped. If a summary has no usable outline, as
-// after an upgrade, the case is loaded instead and added to that set.
+// If those details are missing or outdated, as after an upgrade, it loads the whole case into b.loaded instead. The
+// upFront set holds the ids of the loaded cases. decodeWorklistRows skips those, and adds any that it loads.
 func (b *builder) decodeWorklistRows(
 	ctx context.Context, log string, work *workload, open []*indexedCase, upFront map[uuid.UUID]bool,
 ) error {

@@ -21,9 +21,9 @@ import (
 // district. The opened parameter holds the cases that the lookup has found so far. The logs function lists the
 // districts being searched.
 //
-// If the lookup is in one district, followTransfers adds any cases that were transferred into it. If district is "", it
-// replaces each case with the latest case of its application in a district that the caller may see. A lookup for an
-// applicant is left unchanged.
+// If district is not "", the lookup is limited to that district, and followTransfers adds the cases that were
+// transferred into it. Otherwise it replaces each case with the latest case of the same application that is in a
+// district visible to the caller. A lookup for an applicant is left unchanged.
 func (f *Finder) followTransfers(
 	ctx context.Context, district, key string, opened []store.Key, logs logLister,
 ) ([]store.Key, error) {
@@ -42,9 +42,9 @@ func (f *Finder) followTransfers(
 		return f.withArrivals(ctx, key, opened, visible)
 	}
 
-	// The caller may see the district that received a transfer, but not the district that sent it. If nothing was
-	// found, therefore search for cases that arrived by transfer. That costs a search in each district. Skip it for the
-	// operator, who sees every sending district, and if the call names a district, which has already been searched.
+	// The lookup finds nothing if the caller may see the district that received a transfer, but not the sender. So
+	// search each district for cases that arrived by transfer. This is unnecessary for the operator, who sees every
+	// sender, and for a call that names a district, which has already been searched.
 	if len(opened) == 0 && !f.IsOperator && f.Within == "" {
 		opened, err = f.withArrivals(ctx, key, nil, visible)
 		if err != nil {

@@ -42,9 +42,8 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 		return "", err
 	}
 
-	// Try the districts' configuration first, so that a name means what is in force there. If no district is named, do
-	// this only for units and officers, to avoid compiling the procedures of every district. Procedures and states are
-	// then found among the published versions below.
+	// First search what is in force in the districts. If no district is named, skip this for procedures and states, to
+	// avoid compiling the procedures of every district. The second search, below, finds those.
 	var candidates match.Candidates
 	isStaff := noun == errs.NounUnit || noun == errs.NounOfficer
 	for _, log := range logs {
@@ -58,9 +57,9 @@ func (f *Finder) Resolve(ctx context.Context, noun errs.Noun, district, procedur
 		}
 	}
 
-	// Return the match, or the error for an ambiguous name, unless the published versions must be searched too. That is
-	// necessary if no procedure or state matched. It is also necessary if a state of the named procedure was not
-	// matched by its exact id, because the text may be a state's id in an older version.
+	// A procedure or state needs a second search, among all published versions, if nothing matched. So does a state of
+	// a named procedure that was not matched by its exact id. The text may be a state's id in an older version, and
+	// that takes precedence.
 	inForce, inForceErr := candidates.Find(noun, typed)
 	fitsNothing := errors.Is(inForceErr, errs.ErrNotFound)
 	mayBeFormerID := noun == errs.NounState && procedure != "" && inForce != typed

@@ -242,12 +242,13 @@ func (f *Finder) rowOfChild(ctx context.Context, child store.Key) (store.Row, er
 	return directory.Ask(ctx, source.Node.Directory, child.District, readChild)
 }
 
-// mayHaveSeries checks that a child case matches the number that was looked up. It compares the series, which is the
-// part of a number before the final count. It also returns true if the child cannot be read.
+// mayHaveSeries reports whether a child case's number may have the given series, the part of a number before the final
+// count. It returns true if the child cannot be read.
 //
-// A child's series can differ from the expected one after a restore from backup, which adds a mark to the numbers of
-// new children. If the parent's district was never restored, mayHaveSeries returns true without reading the child,
-// whose district may be slow to respond.
+// A child's series is normally its parent's number and a dot. If the database was restored from a backup between the
+// openings of parent and child, the series has an extra part, as in "….R482913.2" instead of "….2". If the parent's
+// district was never restored, mayHaveSeries returns true without reading the child, whose district may be slow to
+// respond.
 func (f *Finder) mayHaveSeries(ctx context.Context, parentDistrict string, child store.Key, series string) bool {
 	source := f.ForLookup()
 	if reg, err := source.Node.ConfigLogs.Get(ctx, parentDistrict); err == nil {

@@ -287,8 +287,10 @@ func (s *Source) CachedResponse(
 }
 
 // addFormerRoles adds to doc.Roles the titles of roles from procedure versions that the district no longer runs. An
-// open case on an old version may still need such a role, so an administrator must be able to give it to somebody. A
-// role is added only if it is still assigned to a unit.
+// open case on an old version may still need such a role, so an administrator must be able to give it to somebody.
+//
+// A role is added only if it is still assigned to a unit. Roles that another office must fill (need.Office) are
+// skipped.
 func (s *Source) addFormerRoles(ctx context.Context, district *presenter.District, doc *view.District) error {
 	published, err := s.Node.Machines.AllVersions(ctx)
 	if err != nil {

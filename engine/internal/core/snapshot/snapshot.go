@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Snapshot is one API call's view of districts and cases. It caches what it reads, so it must not outlive the call. It
-// is not safe for concurrent use.
+// Snapshot is one API call's view of districts and cases. Its unexported fields cache what the call has read, and
+// record what it could not read, so a Snapshot must not outlive the call. It is not safe for concurrent use.
 type Snapshot struct {
 	// Source shows the data as of the call's time. Permissions are checked against Source.Today, because the caller's
 	// current permissions apply even to the past.
@@ -32,8 +32,8 @@ type Snapshot struct {
 
 	described map[string]*presenter.District
 	copyInfo  *store.Copy
-	scoped    []store.District          // see VisibleLogs
-	damaged   map[store.Key]damagedCase // see LeaveOutDamaged
+	scoped    []store.District          // caches the result of VisibleLogs
+	damaged   map[store.Key]damagedCase // the corrupt cases that the response omits
 	missing   map[string]bool           // by district: true if unreachable, false if known to be reachable
 }
 

@@ -181,7 +181,8 @@ func checkLocked(all, put []store.Definition) error {
 }
 
 // publication holds the working state of one call to [Machines.Prepare], which compiles a batch of procedure files and
-// collects the definitions to store.
+// collects the definitions to store. The existing field holds the definitions that are already in the store. The lookup
+// function finds a child procedure's file by name.
 type publication struct {
 	existing    []store.Definition
 	parsed      sync.Map // file content → func() *source.Parsed
@@ -296,7 +297,8 @@ func (p *publication) visit(file source.File) (Published, error) {
 		return published, nil
 	}
 
-	// startCompiling covers only the caller's own files. A child that a lookup has found is compiled here.
+	// The caller's files are already being compiled in the background, so wait for the result. Any other file is a
+	// child procedure, and is compiled now.
 	var published Published
 	if awaitCompiled := p.compiling[fileHash]; awaitCompiled != nil {
 		published = awaitCompiled()

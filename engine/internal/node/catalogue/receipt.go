@@ -10,16 +10,14 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// VersionAt chooses the version of the named procedure under which a district handles an application. The state
-// argument is the district's configuration, and the receipt argument is when the application was received. The result
-// is the version that the district ran at that time, even if it has since been replaced or abolished, with two
-// exceptions:
+// VersionAt chooses the procedure version under which a district handles an application. The state argument is the
+// district's configuration, and the receipt argument is when the application was received. The result is the version
+// that the district ran at that time, even if it has since been replaced or abolished. There are two exceptions:
 //
 //   - The district ran no version then, or later withdrew or rolled back that version as faulty. VersionAt takes the
-//     next version that the district adopted and that is not faulty. It returns nil if there is none.
-//   - The chosen version has a legal start date, and the application came before that date. VersionAt then takes
-//     another of the district's versions that is not faulty and already applied, if there is one. It tries older
-//     versions before newer ones.
+//     next sound version that the district adopted, or returns nil if there is none.
+//   - The chosen version was not yet legally in force on the date of receipt. VersionAt prefers another sound version
+//     of the district that was in force, trying older versions first.
 func (m *Machines) VersionAt(
 	ctx context.Context, state *configlog.State, name string, receipt time.Time,
 ) (*procedure.Machine, error) {

@@ -60,8 +60,8 @@ func (m *Machines) latestRequest(ctx context.Context, version Version, rulesHash
 func (m *Machines) requestWithTexts(
 	ctx context.Context, version Version, rulesHash, textsHash string,
 ) (Published, error) {
-	// Unlike WithTexts, cache even the latest wording, because a request's definition is generated again on every call
-	// to Find.
+	// Cache the result even if it has the latest wording, because Find generates a request's definition anew on every
+	// call.
 	return m.cacheByTexts(rulesHash, textsHash, func() (Published, error) {
 		// Call latestRequest only to check the rules hash, which Find does not do. Find is still needed, because
 		// latestRequest does not return the definition.
@@ -111,5 +111,5 @@ func deriveWithTexts(all []store.Definition, latest Published, textsHash string)
 			return request, nil
 		}
 	}
-	return latest, nil // the wording may have stayed in another database; see [Machines.WithTexts]
+	return latest, nil // a relocation from another database may not have copied the old wording
 }

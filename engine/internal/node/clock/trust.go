@@ -65,14 +65,14 @@ func IsUntrusted(err error) bool {
 	return ok
 }
 
-// anchor pairs a trusted time with readings of this machine's monotonic clocks, which are unaffected when someone sets
-// the system clock. It can therefore predict what the system clock should show, which is how jumps are detected.
+// anchor predicts what the system clock should show, so that a jump can be detected. It pairs a trusted time with
+// simultaneous readings of two monotonic clocks, which are unaffected when someone sets the system clock.
 //
-// The field named at is the trusted time. The fields set and uptime are readings of two monotonic clocks, taken when
-// the anchor was made.
+// The field named at is the trusted time. The uptime field is a reading of a clock that keeps running while the machine
+// sleeps.
 type anchor struct {
 	at     time.Time
-	set    time.Time // Go's clock, which may stop during sleep; uptime does not
+	set    time.Time // a reading of Go's monotonic clock, which may stop during sleep
 	uptime time.Duration
 }
 
@@ -119,9 +119,9 @@ const (
 func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
 	trust := &c.trust
 
-	// Every reading is checked, so take only the read lock in the usual case. A witnessed clock agrees with a database
-	// server on another machine, and needs no other check. Any other trusted clock must show the time that its anchor
-	// predicts from the last trusted time.
+	// Every reading is checked, so take only the read lock in the usual case. The state witnessed means that a database
+	// server on another machine shows the same time, which is proof enough. In the state trusting, the reading must
+	// match the time that the anchor predicts from the last trusted reading.
 	trust.mu.RLock()
 	isTrusted := trust.state == witnessed || (trust.state == trusting && trust.anchor.explains(seen))
 	trust.mu.RUnlock()
@@ -146,10 +146,10 @@ func (c *Clock) checkTrust(ctx context.Context, seen time.Time) error {
 // writing.
 func (c *Clock) judge(ctx context.Context, seen time.Time) error {
 	trust := &c.trust
-	// There is no case for untrustedAtStart, a clock that failed the check at startup. The node does not know how long
-	// it was down, so it cannot predict the time, and must check the store.
+	// Try to decide without reading the saved time. That is impossible in the state untrustedAtStart, because the node
+	// has had no trusted reading from which to predict the time.
 	switch trust.state {
-	case witnessed: // set by another goroutine while this one waited for the lock
+	case witnessed: // another goroutine has just found that the clock agrees with a remote database server
 		return nil
 	case trusting, untrustedSinceJump:
 		// The anchor predicts the time from the last trusted reading. A clock that agrees with the prediction is
@@ -294,9 +294,11 @@ func (c *Clock) mayStart(ctx context.Context, seen time.Time, item trustItem, la
 		return true, nil // an empty store has nothing to compare with
 	}
 
-	// Downtime can explain a clock that is ahead, but not one that is behind. A restart must not disguise a jump as
-	// downtime, so also reject a clock that is at or past JumpedTo, where a running node saw it jump. Do that only for
-	// a jump forwards, because after a jump backwards even the correct time is past JumpedTo.
+	// Downtime can explain a clock that is ahead, but not one that is behind.
+	//
+	// JumpedTo is the wrong time to which a running node saw the clock jump. After a jump forwards, a reading at or
+	// past JumpedTo means that the clock is still wrong. The test does not work for a jump backwards, because the
+	// correct time is then past JumpedTo too.
 	gap := seen.Sub(item.At)
 	isBehind := gap <= -MaxJump
 	stillShowsJump := item.JumpedTo.After(item.At) && !seen.Before(item.JumpedTo)

@@ -21,9 +21,8 @@ const (
 	leasePolls    = 5
 )
 
-// Lease gives one node at a time the right to run a named task in one district. An example is a subscription, which
-// feeds the district's journal entries to an application's handler. The scheduler's lease on the whole district cannot
-// serve for that, because its holder may not have the handler.
+// Lease gives one node at a time the right to run a named task in one district, such as feeding journal entries to an
+// application's handler. Each task has its own lease, because not every node has every handler.
 //
 // A lease is a stored counter, updated by compare-and-set, that is odd while the lease is held. The holder renews the
 // lease by increasing the counter. Another node may take over after seeing no change for a whole period, so the nodes'

@@ -84,8 +84,8 @@ func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []stor
 		if err := r.Load(ctx); err != nil {
 			return err
 		}
-		// Start again from the stored cursor. This reader never saves the cursor beyond a failed record, so it will
-		// come to the failed records again, unless another node has processed them.
+		// Set r.read, the position reached, back to the stored cursor. The failed records can be forgotten, because
+		// this reader never saves the cursor beyond one of them.
 		r.read = r.value
 		r.failed = nil
 	}
@@ -103,8 +103,7 @@ func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []stor
 		}
 
 		handleErr := r.handlePage(page, handle)
-		// The cursor is unloaded if the batch failed or another node moved the cursor. If only ctx is done, r.read is
-		// at the end of this batch, and a later call continues from there.
+		// Stop if ctx is done, or if r.loaded was cleared because the batch failed or another node moved the cursor.
 		if !r.loaded || ctx.Err() != nil {
 			return errors.Join(readErr, handleErr)
 		}
@@ -112,8 +111,8 @@ func (r *Reader) CatchUp(ctx context.Context, end int64, handle func(page []stor
 	}
 
 	handleErr := r.handlePage(page, handle)
-	// AdvanceTo tells the scheduler that no work is left up to r.read. That would be false after a failed batch, or
-	// while a record is waiting for a retry.
+	// Tell the scheduler that the log has been processed this far, unless a batch failed or a record is waiting for a
+	// retry.
 	if r.loaded && len(r.failed) == 0 {
 		r.Progress.AdvanceTo(r.read)
 	}

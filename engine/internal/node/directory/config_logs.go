@@ -237,8 +237,9 @@ func (rs *ConfigLogs) Records(ctx context.Context, name string, after int64) ([]
 func (rs *ConfigLogs) Append(
 	ctx context.Context, state *configlog.State, records []configlog.Record,
 ) (_ *configlog.State, err error) {
-	// Wait until Recent has to reread the log on every node. No wait is needed for a new district, which nobody has
-	// cached, or after a conflict, which changed nothing. After any other error, the records may have been stored.
+	// Before returning, sleep until the cached copies on all nodes have expired. No wait is needed for a new district,
+	// which nobody has cached, or after a conflict, which changed nothing. After any other error, the records may have
+	// been stored.
 	defer func() {
 		if state.Position > 0 && !errors.Is(err, store.ErrConflict) {
 			time.Sleep(rs.ttl)

@@ -43,12 +43,12 @@ func (read ConfigLogReader) ConsentedFrom(
 	return time.Time{}, nil
 }
 
-// AskersOf returns the officers who must not answer a request for an opinion, because they asked for it themselves. The
-// req argument describes the child case that gives the opinion. The parent argument names the district of the
-// requesting case.
+// AskersOf returns the ids of the officers who made a request for another office's review, and so must not answer it
+// themselves. The req argument describes the child case in which the review is done. The parent argument names the
+// district of the requesting case.
 //
-// Officer ids are local to a district, so the result includes only officers of the district that is asked. Districts
-// that have been merged with it by the given time count as part of it.
+// Officer ids are local to a district, so the result includes only officers of the reviewing district, and of any
+// districts merged with it by the given time.
 func (read ConfigLogReader) AskersOf(
 	ctx context.Context, parent string, req *journal.ChildRequest, at time.Time,
 ) ([]string, error) {

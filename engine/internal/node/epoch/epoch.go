@@ -21,12 +21,11 @@ import (
 )
 
 // beginEpochs records an epoch (a break in history, such as a restore) in each named district, or in all districts if
-// names is nil. It skips the districts that do not need it, such as those that have already recorded the same incident;
-// see [lacksEpoch].
+// names is nil. It skips districts that have already recorded the same incident; see [lacksEpoch].
 //
-// If the system clock is untrusted, beginEpochs does not wait, because an epoch may have to sign out all users. It
-// records provisional epochs with an estimated time. A second round of epochs follows once the clock is trusted,
-// because an epoch needs the right date to keep new case numbers distinct from lost ones.
+// An epoch may have to sign out all users, so it cannot wait for an untrusted system clock to be corrected. beginEpochs
+// then records a provisional epoch with an estimated time. A second epoch follows once the clock is trusted, because
+// keeping new case numbers distinct from lost ones depends on the right date.
 func (k *Tracker) beginEpochs(ctx context.Context, db store.Store, epoch configlog.Epoch, names ...string) error {
 	now, isUntrusted, err := k.instantIn(ctx, db)
 	if err != nil {
@@ -37,7 +36,7 @@ func (k *Tracker) beginEpochs(ctx context.Context, db store.Store, epoch configl
 		return err
 	}
 
-	// Save the pending epoch in the store, so that the second round happens even after a restart.
+	// Save the epoch in the store as pending, so that it is recorded again with a trusted time, even after a restart.
 	if isUntrusted {
 		if err := WriteRestoreItem(ctx, db, epoch); err != nil {
 			return err
@@ -80,7 +79,7 @@ func (k *Tracker) beginEpochs(ctx context.Context, db store.Store, epoch configl
 			return err
 		}
 	}
-	// If the clock was untrusted, FinishOwedRestore must begin the second round later.
+	// If the clock was untrusted, FinishOwedRestore must record the pending epoch later.
 	k.isOwed.Store(isUntrusted)
 	return nil
 }
@@ -99,9 +98,9 @@ func lacksEpoch(state *configlog.State, epoch configlog.Epoch) bool {
 		return state.Epoch().Occasion != epoch.Occasion
 	}
 
-	// This epoch is not a mere promotion, in which a standby database takes over with no known loss of data. Another
-	// node may have missed the loss, and recorded the same incident as a promotion. That record is not enough, so
-	// compare with LastSignOut, the latest epoch that is not a promotion.
+	// A promotion means that a standby database took over with no known loss of data. Another node may have recorded
+	// this incident as a promotion because it missed the loss. So ignore promotions: LastSignOut returns the latest
+	// epoch of any other kind.
 	return state.LastSignOut().Occasion != epoch.Occasion
 }
 
@@ -140,8 +139,8 @@ func (k *Tracker) Begin(ctx context.Context, district string, cause configlog.Ca
 		return nil, err
 	}
 
-	// After a loss of data, a newly created district may need a copy of the epoch, so set the flag that
-	// [Tracker.Inherited] checks. A relocation loses no data, and is never copied.
+	// A district that is created later may have existed in the lost data, and then needs this epoch too. Set the flag
+	// that makes [Tracker.Inherited] check for that. A relocation loses no data, so it needs no flag.
 	if cause != configlog.Left {
 		if err := kv.Restore.Put(ctx, k.store, kv.WholeStore, inheritableItem, true); err != nil {
 			return nil, err
@@ -207,9 +206,9 @@ func (k *Tracker) beginEpoch(
 		// Since is the time up to which data is known to have survived. The log's last entry has survived, so Since is
 		// at least that entry's time.
 		epoch.Since = calendar.Later(epoch.Since, end.Last)
-		// The district sends no messages until an administrator confirms that this database is the one in use. That is
-		// unnecessary after a promotion, where nothing is known to be missing. A relocated district sends nothing from
-		// here anyway.
+		// The district sends no messages until an administrator confirms that this database is the one in use. No
+		// confirmation is needed if a standby took over with no known loss (Promoted), or if the district has moved to
+		// another database (Left).
 		epoch.NeedsApproval = epoch.Cause != configlog.Promoted && epoch.Cause != configlog.Left
 		epoch.LastNumber = lastNumber(ctx, db, machines, end)
 		reconcileWithLast(&epoch, state)
@@ -258,12 +257,12 @@ func reconcileWithLast(epoch *configlog.Epoch, state *configlog.State) {
 		// instead. Here nothing has, so epoch.LastNumber is still right.
 		epoch.Since = last.Since
 	case opensDistrict(epoch.Cause) && !state.HasLeft() && last.Occasion != untrustedClockOccasion:
-		// The caller takes this restore to be part of a relocation to another database. But a relocation closes the
-		// district before the backup is made, and this district is open. So the backup is an ordinary one, and later
-		// work may have been lost.
+		// The restore claims to complete or call off a relocation to another database. But a relocation closes the
+		// district before making its backup, and this district is open. So record an ordinary restore, which may have
+		// lost work.
 		//
-		// The check of Occasion excludes a relocated district that was opened while the clock was untrusted. Such a
-		// district is already open when it gets its second epoch; see beginEpochs.
+		// One relocated district is open with good reason: it has just been opened by a provisional epoch, recorded
+		// while the clock was untrusted. The test of Occasion excludes it.
 		epoch.Cause = configlog.Restored
 	case state.HasLeft() && (epoch.Cause == configlog.Declared || epoch.Cause == configlog.Reopened):
 		// A relocated district is being reopened in its old database. Either the operator has declared a loss for it,
@@ -316,8 +315,8 @@ const inheritableItem = "inheritable"
 //
 // Districts that are unreadable, or were relocated to another database, are ignored.
 func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch, error) {
-	// The flag is set whenever an epoch begins that a new district may have to inherit. Without the flag, skip the
-	// search.
+	// A flag in the store is set whenever an epoch begins that a new district may have to copy. If the flag is absent,
+	// there is no need to read the districts.
 	_, mayInherit, err := kv.Get[bool](ctx, k.store, kv.Restore, kv.WholeStore, inheritableItem)
 	if err != nil {
 		return configlog.Epoch{}, err
@@ -337,7 +336,7 @@ func (k *Tracker) Inherited(ctx context.Context, now time.Time) (configlog.Epoch
 	allAwaitApproval := true
 	for _, district := range districts {
 		meta, err := k.districts.Metadata(ctx, district)
-		if err != nil { // unreadable metadata must not prevent it either
+		if err != nil { // skip an unreadable district
 			continue
 		}
 		if meta.HasLeft { // its last epoch is its own relocation, and says nothing about this database

@@ -39,8 +39,8 @@ func (k *Tracker) reconnect(ctx context.Context, db store.Store, rewind store.Re
 	// Background work may be using data that this server has lost, and must not write that data back.
 	k.stopWork()
 
-	// Occasion identifies an incident, and is empty if the store has found none to handle. Check anyway, because this
-	// node may have seen entries or records that the store now lacks.
+	// An empty Occasion means that the store saw no sign of a loss, or that another node has handled the loss. This
+	// node may still remember data that is now gone, so compare the logs with what it has seen.
 	if rewind.Occasion == "" {
 		// Only log an error, so that one failed host does not block the others.
 		if err := k.compare(ctx, db, true); err != nil {
@@ -193,8 +193,9 @@ func (k *Tracker) losses(ctx context.Context, db store.Store, isThorough bool) (
 		case isLost(mark, stored):
 			lost = append(lost, mark.configLog)
 		case state != nil && state.Position == stored.ConfigLog:
-			// Remember the new position only if the cached configuration is current. An outdated one may predate the
-			// promotion of a standby database, and isOverwritten would mistake that promotion for a loss.
+			// The district is intact, so remember its new log position. Do that only if the cached configuration is
+			// current. If it lacks an earlier switch to a standby database, isOverwritten takes that switch for a later
+			// one, and reports a false loss.
 			k.see(state, stored.Log)
 		}
 	}
@@ -272,20 +273,19 @@ func (k *Tracker) CheckPosition(ctx context.Context, known *configlog.State, bef
 }
 
 // handleRollback is called when a district has lost data that this node has seen. It stops background work, records an
-// epoch (a break in history) in the district, and clears the node's caches. The known argument is the district's
-// configuration from before the loss.
+// epoch (a break in history) in the district unless another node has done so, and clears the node's caches. The known
+// argument is the district's configuration from before the loss.
 //
-// If another node has already recorded the incident, no second epoch is needed, with one exception. The other node may
-// have recorded a promotion, meaning that a standby database took over with no known loss. This node now knows that the
-// standby was behind, so revoked credentials may be valid again in any district. handleRollback then records a
-// failover, which signs out all users, in every district that has not been relocated.
+// The incident may have been recorded as a promotion: a standby database took over with no known loss. The standby is
+// now known to have been behind, so revoked credentials may be valid again in any district. handleRollback then records
+// a failover, which signs out all users, in every district that has not been relocated.
 func (k *Tracker) handleRollback(ctx context.Context, db store.Store, known *configlog.State) error {
 	ctx = context.WithoutCancel(ctx) // the caller may be background work, which the next line cancels
 	k.stopWork()
 
-	// If the clock is untrusted, date the epoch with an estimated time instead of waiting. Unlike in beginEpochs, no
-	// second epoch follows once the clock is trusted. This has a cost. Cases opened on an epoch's date get a tag in
-	// their numbers, to distinguish them from lost cases. If the estimated date is too early, new cases get no tag.
+	// If the clock is untrusted, date the epoch with an estimate, which is never corrected. Cases opened on the epoch's
+	// date get a tag in their numbers, to distinguish them from lost cases. If the estimated date is too early, new
+	// cases miss that tag.
 	now, _, err := k.instantIn(ctx, db)
 	if err != nil {
 		return err
@@ -308,9 +308,9 @@ func (k *Tracker) handleRollback(ctx context.Context, db store.Store, known *con
 		return err
 	}
 
-	// Record a failover in all districts if the incident was taken for a promotion. Do the same if another node has
-	// just recorded a failover in this district, because it may not have reached the others yet. A promotion need not
-	// be tested with isNew: if it were old, the call above would have added a later epoch.
+	// If the incident was recorded as a promotion, record a failover in all districts. Do the same if another node has
+	// just recorded a failover here, because it may not have reached the other districts yet. A promotion that is still
+	// the latest epoch must be new, so it needs no isNew test.
 	latest := state.Epoch()
 	isNewFailover := latest.Cause == configlog.FailedOver && isNew(latest)
 	if latest.Cause == configlog.Promoted || isNewFailover {

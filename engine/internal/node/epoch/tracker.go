@@ -44,12 +44,12 @@ type Config struct {
 	Caches *cache.Group
 }
 
-// Tracker detects that the database has been rolled back, by remembering how far this node has seen each district's
-// logs grow. It records each rollback as an epoch (a break in history) in the affected districts. It is safe for
-// concurrent use.
+// Tracker detects that the database has been rolled back, for example by a restore. It records each rollback as an
+// epoch (a break in history) in the affected districts. It is safe for concurrent use.
 //
-// The isTrial field marks a sandbox for trying out a draft procedure, which must not contact the outside world; see
-// [Tracker.IsOutboundPaused].
+// The seen map holds the furthest position that this node has seen in each district's log. A stored log that is shorter
+// reveals a rollback. The restoring mutex serialises calls of finishRestore. The isTrial flag blocks all outgoing
+// messages in a sandbox for draft procedures.
 type Tracker struct {
 	store      store.Store
 	machines   *catalogue.Machines
@@ -59,7 +59,7 @@ type Tracker struct {
 	log        *slog.Logger
 	caches     *cache.Group
 
-	guard   *Guard // nil until Guard is called; stays nil in a node used only for copying or for a query
+	guard   *Guard // the callback for new epochs; nil while detection is off (see [Tracker.Guard])
 	isTrial bool
 
 	restoring sync.Mutex

@@ -32,6 +32,9 @@ type Config struct {
 
 // Monitor records the failures and delays in the work of one node (engine instance), for alerts and health checks. It
 // is safe for concurrent use.
+//
+// The current map holds the operations that are failing now. The planned field holds the result of the scheduler's last
+// check of all districts. The probedAt field is when a full disk was last tested for free space.
 type Monitor struct {
 	store     store.Store
 	directory *directory.Directory

@@ -16,12 +16,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Overlay is a [store.Store] that shows an underlying store as it was at a fixed time. Commits to an Overlay stay in
-// memory, so a query can fire overdue timers without writing to the database. Most other writes return
-// [store.ErrReadOnly]. An Overlay is safe for concurrent use.
+// Overlay is a [store.Store] that shows an underlying store as it was at a fixed time, which is the present unless the
+// past field is set. Commits to an Overlay stay in memory, in the cases, log and commands fields, so a query can fire
+// overdue timers without writing to the database. Most other writes return [store.ErrReadOnly]. An Overlay is safe for
+// concurrent use.
 //
-// Each Overlay serves one query. It caches recently read cases and their personal data. It also reads each district's
-// head (the [store.District] with its log positions) only once, and skips reads that the head shows to be unnecessary.
+// Each Overlay serves one query. It caches recently read cases and their personal data. It reads each district's head
+// (the [store.District] with its log positions) only once.
 type Overlay struct {
 	store.Store // the underlying store; every method that writes is overridden
 
@@ -407,8 +408,8 @@ func (s *Overlay) Private(ctx context.Context, district string, ids []uuid.UUID)
 		return nil, err
 	}
 
-	// Hide the values of hidden entries. Skip this for the present, to avoid reading the cases. The values of a
-	// concurrent commit, or of an entry hidden by EndAt, then stay visible.
+	// For a past time, drop the values that later journal entries added. For the present, skip this check, because it
+	// has to read the cases. Values from a concurrent commit, or from an entry hidden by EndAt, then stay visible.
 	if s.past {
 		stored, err := s.loadStored(ctx, keys)
 		if err != nil {
@@ -502,9 +503,8 @@ func (s *Overlay) Cursors(ctx context.Context, districts ...string) (map[string]
 // Summaries implements [store.Summaries]. It returns the stored case summaries that match q. Summaries are the
 // precomputed rows that lists and reports read.
 //
-// They describe only the present, so the result is nil if the overlay shows a past time. A query about the past must
-// read the journals instead, and its cost grows with the history. This is an exception to the project's rule that calls
-// do not slow down as history grows (law 9).
+// They describe only the present, so the result is nil if the overlay shows a past time. Such a query must read the
+// journals instead, so it gets slower as history grows (an exception to law 9 in the documentation of package engine).
 func (s *Overlay) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
 	if s.past {
 		return nil, nil

@@ -69,8 +69,8 @@ func (p *Previewer) Preview(
 		}
 		after := step{machine: machine, org: next.Timeline, file: file, at: now}
 
-		// If leave holds the case up, report that leave and any transition that it blocks. Report a vacancy as well
-		// only if the case loses the last officer in its role.
+		// A vacancy means that the change leaves nobody in the case's role, or nobody who can take one of its
+		// transitions. The second kind is reported only if no leave holds the case up.
 		leave, blocked := after.findLeave(newLeave, zone)
 		isVacant := losesLastInRole(before, after) || (leave == nil && losesTransition(before, after))
 		if leave == nil && !isVacant {

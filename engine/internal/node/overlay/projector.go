@@ -49,11 +49,14 @@ type Config struct {
 }
 
 // Projector brings cases up to date in memory before a query reads them. It fires the timers, delivers the messages
-// between cases and applies the configuration changes that were due by the query's time. The resulting entries are
-// committed to an [Overlay].
+// between cases and applies the configuration changes that were due by the query's time (the until field). The
+// resulting entries are committed to an [Overlay].
 //
 // Events are applied in order, each at the time when it was due, and messages arrive without delay. A query therefore
-// gives the same result whether or not the scheduler has caught up. A Projector is safe for concurrent use.
+// gives the same result whether or not the scheduler has caught up.
+//
+// A Projector remembers which cases and districts it has done, and which districts were unreachable (missing). It is
+// safe for concurrent use.
 type Projector struct {
 	store      store.Store
 	districts  *directory.Districts
@@ -246,8 +249,8 @@ func (p *Projector) District(ctx context.Context, district string) error {
 	if err := p.projectDue(ctx, district); err != nil {
 		return err
 	}
-	// Skip this step if the query is about a past time. projectDue has then visited every open case, and has delivered
-	// the messages. No delivery position is stored for the past, so the step would read the whole log.
+	// For a query about a past time, projectDue has already visited every open case and delivered its messages. Do not
+	// call projectUndelivered then: no delivery position is stored for the past, so it would read the whole log.
 	if !p.past {
 		if err := p.projectUndelivered(ctx, district); err != nil {
 			return err
@@ -313,8 +316,9 @@ func (p *Projector) projectUncorrected(ctx context.Context, district string) err
 	if err != nil {
 		return err
 	}
-	// Usually the scheduler has applied every record, so the configuration log need not be read. If the district was
-	// not found, continue, so that Refresh reports the error.
+	// Corrected is the position up to which the scheduler has applied the configuration log to cases. Usually that is
+	// the whole log, and there is nothing to do. If the district was not found, continue, so that Refresh reports the
+	// error.
 	var corrected int64
 	if len(found) > 0 {
 		corrected = found[0].Corrected

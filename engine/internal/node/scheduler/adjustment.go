@@ -63,8 +63,8 @@ func Adjustments(
 		previous := assignee
 		assignee = entry.Assignee
 
-		// Only these two kinds of entry record a configuration change. A Retracted entry is reported with the entry
-		// that caused it.
+		// Only a Reorganised or Recomputed entry records a configuration change. It may be followed by Retracted
+		// entries, which withdraw missed deadlines; retractedDues examines those.
 		isByConfigLog := entry.Kind == journal.Reorganised || entry.Kind == journal.Recomputed
 		if !isByConfigLog || entry.At.Before(since) {
 			continue
@@ -131,8 +131,9 @@ func isExpiryRetracted(e *journal.Entry, change *sla.Change, following []journal
 			continue
 		}
 
-		// A timer can run several times, so match the event to the right run. A Recalculate change concerns one
-		// finished run. A Recompute change concerns the current run, so skip the events of finished runs.
+		// A timer can be started several times in one case, and each start is a run. Skip events that belong to a
+		// different run than the change. Recalculate changes the finished run change.Run. Recompute changes the run in
+		// progress.
 		if change.Kind == sla.Recalculate && deadline.Run != change.Run {
 			continue
 		}

@@ -21,9 +21,10 @@ import (
 
 // openChild opens a child case that its parent has asked for in msg. It is safe to call again for the same child.
 //
-// There are two kinds of child. A request asks another office for work, such as an opinion, and its procedure is
-// derived from the parent's. It is opened when the message arrives, or not at all; see [Relay.openRequest]. Any other
-// child has its own published procedure, and can wait until its district is ready; see [Relay.openOrDefer].
+// There are two kinds of child. A request asks another office for work, such as reviewing an application, and its
+// procedure is generated from the parent's. It is opened when the message arrives, or not at all; see
+// [Relay.openRequest]. Any other child has its own published procedure, and can wait until its district is ready; see
+// [Relay.openOrDefer].
 func (co *Relay) openChild(ctx context.Context, msg *Message, req *journal.ChildRequest) error {
 	if !isRequest(req.Procedure) {
 		return co.openOrDefer(ctx, msg, req)
@@ -50,8 +51,8 @@ func (co *Relay) openChild(ctx context.Context, msg *Message, req *journal.Child
 // errDeclined means that a district does not accept a request or a transferred case from another district.
 var errDeclined = errors.New("the district does not take this request")
 
-// openRequest opens a request: a child case that asks another office for work, such as an opinion. The child is dated
-// at the time when the parent's message arrives.
+// openRequest opens a request: a child case that asks another office for work, such as reviewing an application. The
+// child is dated at the time when the parent's message arrives.
 //
 // If the office is in another district, that district must have consented to requests from the parent's district. The
 // error is errDeclined if there is no such consent on arrival, or if the office's district has been relocated to
@@ -77,7 +78,7 @@ func (co *Relay) openRequest(ctx context.Context, msg *Message, req *journal.Chi
 	if err != nil {
 		return err
 	}
-	// Consent that begins later does not count, because requests are never deferred.
+	// Consent that begins later does not count, because a request is opened on arrival or never.
 	if asked.HasLeft() || !consentedAt.Equal(at) {
 		return errDeclined
 	}
@@ -91,9 +92,9 @@ const promptDelivery = time.Hour
 // arrivalOf returns the time at which an office is considered to have received a request or a transferred case. The
 // office's time limit starts then.
 //
-// If delivery has taken at most promptDelivery, the result is the time when msg was sent. After a longer delay, as in
-// an outage, it is the current time. This keeps the office from missing its deadline before it has seen the case, when
-// its silence could count as agreement.
+// Normally that is the time when msg was sent. If delivery has taken more than an hour (promptDelivery), as in an
+// outage, it is the current time. The office then cannot miss its deadline before it has seen the case. That matters
+// because an office's silence can count as agreement.
 //
 // Queries and simulations have no outages, so they always get the time of sending.
 func (co *Relay) arrivalOf(ctx context.Context, msg *Message) (time.Time, error) {
@@ -136,8 +137,9 @@ func (co *Relay) handleUnopenedRequest(
 	}
 
 	end := &decider.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: msg.Entry.At}
-	// Mark the request as declined. That lets the parent's own front desk record the other office's answer on its
-	// behalf. If AtDesk is set, the failed request was already such a fallback, so do not offer it again.
+	// Marking the request as declined lets the parent's district obtain the other office's answer by other means, and
+	// enter it itself. AtDesk is set if this request was already to be answered in that way, and there is then no
+	// further fallback.
 	end.IsDeclined = req.AtDesk == ""
 	cmd := &decider.Command{Event: journal.EventChildEnded, Actor: journal.Engine, End: end}
 	return co.cases.Send(ctx, msg.From, cmd, msg.Entry.At, nil)
@@ -182,8 +184,8 @@ func (co *Relay) createChild(
 	if err != nil {
 		return err
 	}
-	// If the parent has recorded the request as declined, the parent's own office may already have entered the answer.
-	// A repeated delivery must then not open the request, even if that has become possible.
+	// Never open a request that the parent has recorded as declined, even if a repeated delivery could now succeed. The
+	// parent's district may already have entered the answer itself.
 	if known := parent.Case.Child(req.ID); known != nil && known.IsDeclined {
 		return nil
 	}
@@ -262,12 +264,12 @@ func (co *Relay) createChild(
 	return nil
 }
 
-// placeOfWritten returns the district in which a child case's land or business lies, or "" if the parent passes none.
-// The parent passes it in the field [procedure.Place]. The child's time limits can depend on that district, for example
-// if it is classed as "remote".
+// placeOfWritten returns the district in which the subject of a child case lies, such as a plot of land. The child's
+// time limits can depend on that district's classes (categories such as "remote"). The parent passes the district in
+// the field [procedure.Place].
 //
-// This applies only to a child with its own published ("written") procedure. For any other child the result is "",
-// because that child inherits such classes from its parent.
+// The result is "" if the parent passes none. It is also "" unless the child has its own published ("written")
+// procedure, because any other child inherits its parent's classes.
 func placeOfWritten(req *journal.ChildRequest) string {
 	if isRequest(req.Procedure) {
 		return ""
@@ -349,12 +351,11 @@ func (co *Relay) notifyParent(ctx context.Context, msg *Message) (acted bool, er
 	case entry.Kind == journal.Reopened:
 		cmd.Event = journal.EventChildReopened
 	case entry.Kind == journal.Moved && entry.Seq != child.EndingSeq():
-		// This transition ended the child, but it is not the child's current ending (EndingSeq), because the child has
-		// been reopened since. Skip it, because childEndOf reads the child's current state and could report the wrong
-		// outcome.
+		// This transition ended the child, but the child has been reopened since, so the ending no longer stands. Do
+		// not report it: childEndOf reads the child's current state, and could give the wrong outcome.
 		//
-		// Only transitions (Moved entries) are checked. A child that ended at its opening has an EndingSeq of 0, and
-		// the parent must still learn of that ending.
+		// The test is limited to transitions (Moved entries), because EndingSeq is 0 for a child that ended in its
+		// opening entry.
 		return false, nil
 	case entry.Outcome != "":
 		cmd.Event = journal.EventChildEnded
@@ -388,8 +389,8 @@ func (co *Relay) hasNoParent(ctx context.Context, key store.Key) bool {
 // childEndOf builds the result that an ended child case reports to its parent, including its outcome, data and
 // documents. The ending parameter is the journal entry that ended the child.
 //
-// The result's IsSilent means that a timeout ended the child. Its Event is set only if the child ended by a transition
-// that the parent's notice called for.
+// In the result, IsSilent means that a timeout ended the child. Event is set only if the parent itself triggered the
+// child's final transition, and names that transition's event.
 func childEndOf(child *casefile.Case, ending *journal.Entry) *decider.ChildEnd {
 	end := &decider.ChildEnd{
 		Case:      child.ID,

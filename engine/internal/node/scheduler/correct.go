@@ -233,7 +233,8 @@ func (s *Scheduler) correctCases(
 		if err != nil {
 			return all, errors.Join(caseErrs.Join(), err)
 		}
-		// Renew the lease, because a long pass can outlast it. If the lease is lost, leave the rest to the next pass.
+		// A district may have many cases, so renew this node's lease on it for each page. If the lease is lost, leave
+		// the remaining cases to a later call.
 		if err := s.keepLease(ctx, w); err != nil {
 			return all, errors.Join(caseErrs.Join(), err)
 		}
@@ -265,9 +266,9 @@ func (s *Scheduler) correctCases(
 func (s *Scheduler) correctCase(
 	ctx context.Context, read *txn.Read, state *configlog.State, now time.Time, fence int64,
 ) ([]Adjustment, error) {
-	// Skip a damaged case without an error. Otherwise the change would never count as applied, and every query would
-	// have to check all open cases. The damage raises its own alert, and the case catches up with the configuration
-	// after it is repaired.
+	// Skip a damaged case without an error, so that the change can still be marked as applied in the district. Until it
+	// is, every query has to check all open cases. The damage raises its own alert, and the case is updated after its
+	// repair.
 	if read.Err != nil {
 		return nil, nil
 	}

@@ -21,12 +21,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// openWritten tries to open a child case that has its own published ("written") procedure, rather than one derived from
-// its parent's. The child is dated at the earliest time when its district can accept it. openWritten returns that time.
-// If the child already exists, it returns the child's opening time.
+// openWritten tries to open a child case whose procedure has its own published file (a "written" procedure, as opposed
+// to one generated from the parent's). It returns the child's opening time, which is the earliest time when the child's
+// district can accept it. If the child already exists, it returns the existing opening time.
 //
 // It returns the zero time if the district is not ready, for example because it has not adopted the procedure. The
-// child must then be tried again later, and the parent keeps waiting for it.
+// caller must then try again later.
 func (co *Relay) openWritten(ctx context.Context, msg *Message, req *journal.ChildRequest) (time.Time, error) {
 	key, err := record.RelativeKey(msg.From, req.District, req.ID)
 	if err != nil {
@@ -45,8 +45,8 @@ func (co *Relay) openWritten(ctx context.Context, msg *Message, req *journal.Chi
 		return time.Time{}, err
 	}
 
-	// Within one district, try the cached configuration first, which usually saves a read. Do not use the cache for
-	// another district, which may have withdrawn its consent since.
+	// Within one district, try the cached configuration first, which usually saves a read. Do not trust the cache for
+	// another district, which may since have withdrawn its consent to take the child.
 	if req.District == msg.From.District {
 		at, err := co.openWhenAccepted(ctx, child, co.configLogs.Get)
 		if err != nil {
@@ -86,9 +86,9 @@ func (co *Relay) openWhenAccepted(
 		return time.Time{}, nil
 	}
 
-	// The child's procedure version is chosen as of child.dated, and the child cannot open before child.earliest. The
-	// district may have recorded a scheduled change of version late, for example after an outage. Start after that
-	// record too, so that the child gets the version that should have applied.
+	// The time child.dated determines the child's procedure version. If a change of version was due by then, the
+	// district may have recorded it late, for example after an outage. CaughtUpWith moves the opening past that record,
+	// so that the child gets the right version.
 	earliest := calendar.Later(child.earliest, state.CaughtUpWith(child.dated))
 	for from := directory.AfterLastRecord(state, earliest); ; {
 		at, err := co.acceptedFrom(ctx, state, child, from)
@@ -389,9 +389,9 @@ func (s *Scheduler) retryChildren(ctx context.Context, w *districtWorker, now ti
 	if err != nil {
 		return err
 	}
-	// Schedule a retry for the next midnight, when a procedure version may come into force. If the last midnight has
-	// only just passed, use that one instead, so that this attempt is soon repeated. Another node may still be storing
-	// a child that waits for that midnight.
+	// A procedure version may come into force at midnight, so schedule a retry for then. For a short while after
+	// midnight, keep the retry due, because another node may still be storing a child that was waiting for that
+	// midnight.
 	zone := state.Zone()
 	nextMidnight := zone.At(zone.DateOf(now.Add(-summary.RenewalInterval))+1, 0)
 

@@ -75,28 +75,28 @@ func (s *session) announceEpochs(ctx context.Context) (announced bool, err error
 	return !isParked, nil
 }
 
-// tryParkedEpoch tries to deliver a pending notice of data loss (an epoch) to the subscription's handler, and waits for
-// the result. The row parameter describes the pending notice. No attempt is made before the notice's retry time. It
-// reports whether a notice is still pending afterwards.
+// tryParkedEpoch tries to tell the subscription's handler of a possible data loss, such as a restore (an epoch), and
+// waits for the result. The row parameter is the stored record of this pending notice. No attempt is made before the
+// notice's retry time. The result is true if a notice is still pending afterwards.
 func (s *session) tryParkedEpoch(ctx context.Context, row Parked) (isParked bool, err error) {
 	now, err := s.dispatcher.clock.Trusted(ctx)
 	if err != nil {
 		return false, err
 	}
-	// Clear the due retry, because otherwise sessions would start one after another while the epoch waits. If the epoch
-	// stays parked, [session.run] schedules the retry again.
+	// Clear the scheduled retry time, because otherwise sessions would start one after another while the notice is
+	// pending. If the notice stays pending, [session.run] schedules its retry again.
 	s.clearDueRetry(now)
 
-	// Entries that are already queued must be handled before the epoch.
+	// Entries that are already queued must be handled before the notice.
 	s.handlers.Wait()
 	if s.isDue(row, now) {
-		s.enqueue(ctx, queueItem{isRetry: true}) // its Case is uuid.Nil, which stands for the epochs
+		s.enqueue(ctx, queueItem{isRetry: true}) // its Case is uuid.Nil, which stands for the pending notice
 		s.handlers.Wait()
 	}
 
 	_, isParked = s.parkedRow(uuid.Nil)
 	if !isParked {
-		s.retryBy(now) // parked cases had to wait for the epoch, and may be due by now
+		s.retryBy(now) // retries of cases had to wait for the notice, and may be due by now
 	}
 	return isParked, nil
 }

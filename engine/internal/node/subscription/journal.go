@@ -78,8 +78,8 @@ func (j Journal) takeHistory(state *configlog.State) (*history.History, error) {
 // JournalUpTo returns a case's journal up to and including the entry that is being delivered. Handlers need it to
 // describe the case as it was just after that entry. Recently delivered journals are cached.
 //
-// It also notes in ctx whether the district's cached configuration is recent enough for this entry. That can save the
-// handler a read from the store; see [directory.ConfigLogs.NoteCurrent].
+// The context may carry a record of which districts' configurations need not be read again. JournalUpTo adds this
+// district to it if the cached configuration is at least as new as the entry; see [directory.ConfigLogs.NoteCurrent].
 func (dp *Dispatcher) JournalUpTo(ctx context.Context, d Delivery) (Journal, error) {
 	last, err := record.DecodeEntry(d.Record)
 	if err != nil {

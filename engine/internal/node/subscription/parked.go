@@ -381,8 +381,8 @@ func (s *session) unpark(ctx context.Context, row Parked, position int64) error 
 // rejection ([ErrRejected]), which is stored as a [DeadLetter]. After any other handler error, the case is [Parked] for
 // a retry. An error from attempt itself means that the outcome may not have been stored.
 func (s *session) attempt(ctx context.Context, delivery Delivery, row Parked) (canGoOn bool, err error) {
-	// Attempts are counted per entry, so start afresh for a different entry. Keep the item names, so that parking the
-	// case again deletes the items of earlier sessions.
+	// Attempts are counted per entry, so start afresh for a different entry. Keep row.items, the keys under which the
+	// old retry state is stored, so that storing the new state deletes the old.
 	if row.Seq != delivery.Seq {
 		row = Parked{
 			Subscription: s.sub.Name,

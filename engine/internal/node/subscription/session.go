@@ -24,7 +24,8 @@ import (
 // the exclusive right to do so.
 //
 // One goroutine reads the district's log, and puts each record in a queue for its case. Each queue runs as a separate
-// task in the subscription's goroutine pool, so a slow case does not block the others.
+// task in the subscription's goroutine pool, so a slow case does not block the others. If a delivery fails, the case is
+// parked: its entries wait for a retry.
 type session struct {
 	*subscriber
 	dispatcher *Dispatcher
@@ -48,8 +49,8 @@ type session struct {
 	retried map[uuid.UUID]int64 // by case id, the log position up to which a retry has delivered the entries
 }
 
-// queueItem is one unit of work in a case's queue: either a log record to deliver, or a retry of the case's parked
-// entries.
+// queueItem is one unit of work in a case's queue: either a log record to deliver, or a request to retry the case's
+// failed or postponed deliveries.
 type queueItem struct {
 	store.Record
 	isRetry bool
@@ -103,12 +104,12 @@ func (dp *Dispatcher) follow(
 	return s.handled.Load(), nil
 }
 
-// prepare reports whether a delivery session should start, and sets s.lease if so. It returns false if the engine's
-// clock seems to be wrong, the district's deliveries are paused, there is nothing to deliver, or another node keeps the
-// lease.
+// prepare reports whether a delivery session should start. If so, it sets s.lease to the lease that lets only one node
+// at a time deliver the district's entries to the subscription. It returns false if the engine's clock seems to be
+// wrong, the district's deliveries are paused, there is nothing to deliver, or another node keeps the lease.
 //
-// If the lease is held, prepare may wait up to one lease period for it. It calls caughtUp before waiting, so that the
-// caller can start other sessions meanwhile.
+// If another node has the lease, prepare may wait up to one lease period for it. It calls caughtUp before waiting, so
+// that the caller can start other sessions meanwhile.
 func (s *session) prepare(ctx context.Context, caughtUp func()) (canRun bool, err error) {
 	now, err := s.dispatcher.clock.Now(ctx)
 	// Subscriptions wait while the clock is untrusted, as all work on cases does. The clock logs the problem itself.
@@ -167,8 +168,8 @@ func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) err
 	}
 	_, err := s.lease.Run(outer, cursor.Steps{Load: s.load, Work: work, Renew: s.renew, Save: save})
 
-	// Schedule the parked cases again, because a retry may have been interrupted. While an epoch is parked, schedule
-	// only the epoch. The cases must wait for it, so sessions started for them could do nothing.
+	// Reschedule the failed or postponed deliveries (s.parked), because a retry may have been interrupted. If a notice
+	// of data loss (an epoch) is among them, schedule only that notice, because no case can be delivered before it.
 	for id, row := range s.parked {
 		isEpoch := id == uuid.Nil
 		if isEpoch || !s.awaitsEpoch.Load() {
@@ -182,8 +183,8 @@ func (s *session) run(outer context.Context, caughtUp func(), stayOpen bool) err
 // isRolledBack is true, which means that the database has gone back to an earlier state.
 //
 // If the position cannot be stored, save resets the position in memory to the last stored value, so that the later
-// entries are read again. The unsaved position may lie past entries whose delivery failed. That is safe only while
-// their retry records stay as they are, and the next holder of the lease may change those records.
+// entries are read again. Some of those entries may be waiting for a retry. Skipping them would rely on their retry
+// records, which the next holder of the lease may change.
 func (s *session) save(ctx context.Context, isRolledBack bool) error {
 	// The reader is unloaded if reading or saving the cursor failed, or if another node has moved the cursor.
 	if !s.reader.IsLoaded() || isRolledBack {
@@ -299,9 +300,9 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 	readAtLastTick := int64(-1) // there has been no tick yet
 
 	for ctx.Err() == nil {
-		// Note the end of the log before announcing epochs. If another epoch begins afterwards, the read from the store
-		// then stops short of that epoch's entries. This does not limit this node's own commits, which enqueueUnread
-		// takes from memory.
+		// Note the end of the log before announcing epochs, and read the store only up to there. Otherwise the read
+		// could include the entries of a newer epoch that has not been announced. This node's own commits come from
+		// memory, and are not limited in this way.
 		logEnd := s.knownLogEnd()
 
 		// The handler must learn of a data loss before it gets the entries that replace the lost ones. So end the
@@ -328,7 +329,7 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 			return nil
 		}
 
-		// Call noteReached after each page of records, to free the commits in memory that have been handled. Otherwise
+		// After each page of records, let noteReached free the handled commits that are still held in memory. Otherwise
 		// they would stay until the next renewal of the lease.
 		if s.reader.Position()-readAtLastCleanup >= cursor.PageSize {
 			readAtLastCleanup = s.reader.Position()
@@ -353,8 +354,8 @@ func (s *session) dispatch(ctx context.Context, caughtUp func(), stayOpen bool) 
 			return nil
 		}
 
-		// The wakeup is raised by a commit with wanted entries, by the scheduler when it finds work for the subscriber,
-		// and by a session that is waiting to start.
+		// s.wakeup is signalled when a commit has wanted entries, when the scheduler finds work for the subscriber, or
+		// when another session is waiting to start.
 		select {
 		case <-ctx.Done():
 		case <-s.wakeup:
@@ -497,7 +498,7 @@ func (s *session) handleItem(ctx context.Context, item queueItem) error {
 	if err != nil {
 		return err
 	}
-	// ErrFenced ends the session as a lost lease does, so follow does not report a failure.
+	// ErrFenced ends the session quietly, as if it had lost its lease.
 	if isPaused {
 		return store.ErrFenced
 	}
@@ -513,9 +514,9 @@ func (s *session) handleItem(ctx context.Context, item queueItem) error {
 		if item.isRetry || s.sub.ReadsPresent {
 			return s.retry(ctx, row)
 		}
-		// Skip the entry, because a later retry reads it from the journal. First make sure that the case's retry state
-		// is stored under this session's key, where a late write from an earlier session cannot delete it; see
-		// [Parked].
+		// Skip the entry, because a later retry reads it from the journal. That relies on the stored retry record,
+		// which a delayed write from an earlier session could still delete. So first copy the record to a key that only
+		// this session uses.
 		if !slices.Contains(row.items, s.itemName(item.Case)) {
 			return s.putParked(ctx, row)
 		}

@@ -109,10 +109,9 @@ func RenewedUpTo(head *store.District) int64 { return max(0, head.Renewed-Editio
 // It does not read the store. The head parameter holds the district's log positions and the state of its summaries, as
 // the caller last read them.
 func NeedsRenewal(head *store.District, now time.Time) bool {
-	// A summary is outdated if its version (edition) is below the current one. The current version depends on the
-	// configuration log, which is not read here. But if the summaries were rebuilt after the last configuration change,
-	// head.Edition, the lowest stored version, is the current one. The exception is a version below
-	// LowestSummaryEdition, which marks a damaged case or an older release.
+	// Each summary stores a version number (edition), and head.Edition is the lowest in the district. An edition below
+	// LowestSummaryEdition marks a damaged case or an older release, and is always outdated. Higher editions become
+	// outdated only through a configuration change, which the comparison with head.ConfigLog detects.
 	edition := max(head.Edition, record.LowestSummaryEdition)
 	return RenewedUpTo(head) < head.ConfigLog || head.HasOutdated(edition, now)
 }

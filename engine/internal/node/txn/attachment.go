@@ -177,7 +177,8 @@ func (cs *Cases) removeUnattached(ctx context.Context, now time.Time) error {
 	}
 
 	for _, name := range expired {
-		// Unattached returns only well-formed names, so each decodes to a full commitment.
+		// A file's name is its commitment (the hash by which journals refer to it) in hexadecimal. Unattached returns
+		// only well-formed names, so the length needs no check.
 		commitment, err := hex.DecodeString(name)
 		if err != nil {
 			return err

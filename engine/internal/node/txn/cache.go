@@ -31,12 +31,13 @@ type writtenCase struct {
 // command on such a case needs no read from the store.
 //
 // A cached case is stale if another node has changed it, and only a commit detects that. A result that commits nothing,
-// such as a refusal, must therefore be verified against the store.
+// such as a refusal, must therefore be verified against the store. When a commit finds a stale case, the caching of
+// that district's cases is paused for a while.
 type writeCache struct {
 	*cache.Recent[store.Key, writtenCase]
 
 	mu          sync.Mutex
-	sharedUntil map[string]time.Time // by district, the time until which cases are not cached
+	sharedUntil map[string]time.Time // by district, when the pause in caching ends
 }
 
 func newWriteCache() *writeCache {

@@ -115,8 +115,8 @@ func (cs *Cases) eraseInChild(
 // (With), and which come back from it (Returns).
 func namesInChild(parent, child *procedure.Machine, ref *casefile.Child, names []string) (translated []string) {
 	switch {
-	// Do not erase by name in a confidential child of a case that is not confidential. The person who erases may be the
-	// subject of the child's notes.
+	// Do not erase by name in a confidential child of a case that is not confidential. The child may hold notes about
+	// the very person who asks for the erasure, who must not be able to delete them.
 	case child.Confidential && !parent.Confidential:
 		return nil
 	case ref.IsSteps || ref.IsAdvisory(): // these kinds of child use the parent's own fields and documents

@@ -36,8 +36,8 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 	cases := tx.cases
 	inTx := tx.target.InTx
 
-	// Unlock the case as soon as the function's context ends, because a function that hangs, perhaps on this very lock,
-	// must not block the case forever. OnceFunc keeps Close from unlocking a second time.
+	// inTx could hang, for example by waiting for the lock that this transaction holds on the case. So release that
+	// lock as soon as the context given to inTx ends. OnceFunc keeps Close from unlocking a second time.
 	unlock := sync.OnceFunc(tx.unlock)
 	tx.unlock = unlock
 	outcome, err := cases.store.(store.Joiner).CommitWith(ctx, change, func(ctx context.Context, sqlTx *sql.Tx) error {
@@ -45,7 +45,7 @@ func (tx *Txn) sendJoined(ctx context.Context, change store.Change) (store.Outco
 		defer cancelUnlock()
 		return inTx(ctx, sqlTx)
 	})
-	// Do not report a failure of the caller's function to the health monitor, because it says nothing about the store.
+	// Do not report a failure of inTx to the health monitor, because it says nothing about the store.
 	if _, programFailed := errors.AsType[*store.ProgramError](outcome.Err); programFailed {
 		return tx.replayOrFail(ctx, &change, outcome)
 	}

@@ -125,8 +125,9 @@ func (cs *Cases) journalOf(
 ) (history.Journal, error) {
 	folded, err := cs.fold(key, stored)
 	if err != nil {
-		// Distinguish a missing case from a corrupt case, because a request to another district may simply not have
-		// arrived yet. A wait for a corrupt case marks the time breakdown as incomplete.
+		// Distinguish a missing case from a corrupt case. A child in another district may be missing merely because it
+		// has not been opened yet. If it is corrupt instead, the time breakdown of a parent that waited for it is
+		// marked as incomplete.
 		return history.Journal{IsAbsent: errors.Is(err, store.ErrNotFound)}, nil
 	}
 

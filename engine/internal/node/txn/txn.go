@@ -305,8 +305,9 @@ func (tx *Txn) write(ctx context.Context, private []store.PrivateValue) (stale b
 		return false, err
 	}
 
-	// Read the end of the district's log before sending. Afterwards, a concurrent commit could have moved the end past
-	// our entries, which would look like a rollback.
+	// CheckPosition below detects a database rollback by testing whether the new entries reused log positions that this
+	// node had already seen. Note the last seen position before sending, because a concurrent commit could advance it
+	// afterwards and cause a false alarm.
 	logEnd := cases.epochs.LastSeen(key.District)
 	outcome, err := tx.send(ctx, change)
 	if err != nil {
@@ -362,11 +363,13 @@ func (tx *Txn) prepareRetry(ctx context.Context, change *store.Change, conflict 
 	return err
 }
 
-// finish is called after a successful commit. It completes tx.Result, offers the new state of the case to the cache,
-// and calls Config.OnCommit.
+// finish is called after a successful commit, with the change that was sent and the store's answer. It completes
+// tx.Result, offers the new state of the case to the cache, and calls Config.OnCommit.
 func (tx *Txn) finish(change *store.Change, won *store.Outcome) {
 	if isOpening := change.Expect == 0; isOpening {
-		change.Row.Number.Count = won.Count // the count that the store assigned, or that a child case already had
+		// Count is the serial part of the case number. The store assigns it, except to a child case, which already has
+		// it.
+		change.Row.Number.Count = won.Count
 	}
 
 	tx.Result.Entries = tx.decision.Entries
