@@ -334,6 +334,9 @@ func (c *Case) saveRollbackSnapshot() {
 	}
 }
 
+// laterRequestEdition is the first rules edition in which a child's correction skips snapshots older than the child.
+const laterRequestEdition = 7
+
 // correctRollbackSnapshots applies e, a correction or a migration, to the snapshots in [Child.Wait]. The case can be
 // rolled back to one of those snapshots if a child case is reopened.
 //
@@ -351,6 +354,12 @@ func (c *Case) correctRollbackSnapshots(e *journal.Entry) {
 		}
 		if preventsReturn {
 			child.Wait = nil
+			continue
+		}
+
+		// A rollback drops the requests that were made after the snapshot, so their corrections must not reach it.
+		isFromLaterRequest := c.Child(e.Child.ID) != nil && child.Wait.Child(e.Child.ID) == nil
+		if isFromLaterRequest && e.Rules >= laterRequestEdition {
 			continue
 		}
 
