@@ -54,7 +54,7 @@ func caseMigrateCmd(app *app) *cobra.Command {
 	flags.Add(&migration.States, "--state OLD=NEW", "Move cases in the old version's state OLD to the new version's state NEW. If NEW is empty, cases that have not yet reached the step OLD no longer need that step")
 	flags.Add(&apply, "--apply", "Record the migration; without this flag, nothing changes")
 	flags.Add(&district, "--district DISTRICT", "Migrate only in this district (default: all)")
-	flags.Add(&migration.By, "--as OFFICER", "Record the migration in this administrator's name (default: the operator). For an administrator of several districts, write DISTRICT:ID, such as tinh:lan")
+	flags.Add(&migration.By, "--as OFFICER", "Record the migration in this administrator's name (default: the operator). If the database has several districts, write DISTRICT:ID, such as tinh:lan")
 	flags.Add(&at, "--at TIME", "With --apply, migrate at this time (virtual clock only)")
 	return cmd
 }

@@ -184,7 +184,7 @@ func (w breakdownWriter) howPartiesDivide(row *attribution.Row) (sentences []str
 	}
 	if len(passed) > 0 && row.Overrun > unusable.Total() {
 		sentences = append(sentences,
-			w.tr("The overrun is charged first to those who held the case before it was last passed on (%s in total). Any remainder is charged to those who held it afterwards.", w.hours(passed.Total())))
+			w.tr("Those who held the case before it was last passed on (%s in total) are charged with the overrun ahead of those who held it afterwards.", w.hours(passed.Total())))
 	}
 
 	if len(kept) > 1 && row.Overrun > unusable.Total()+passed.Total() {

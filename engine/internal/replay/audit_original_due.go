@@ -211,7 +211,7 @@ func (ca *caseAudit) childActs() []act {
 	if gain == 0 {
 		return nil
 	}
-	what := i18n.T("the office handling a child case gave itself more time, and nobody outside that office has confirmed the extra time")
+	what := i18n.T("a child case got more time, and nobody outside the office that handles it has confirmed the extra time")
 	return []act{{actKey: actKey{check: auditview.CheckOwnWord, what: what}, at: ca.c.Opened, gain: gain}}
 }
 
