@@ -54,14 +54,14 @@ func (std *standard) adoptionsByDistrict(procedure string, next configlog.Adopti
 }
 
 // cancels reports whether a request to put a procedure version in force is meant to cancel a scheduled withdrawal. The
-// ending parameter is the record of the version that is due to be withdrawn. The isRunning parameter says whether the
-// requested version is already in use.
+// ending parameter records that withdrawal. The isRunning parameter says whether the requested version is already in
+// use.
 //
 // The result is true in two situations:
 //
-//   - The requested version itself was withdrawn as faulty, and is now being requested again.
-//   - The request selects the running version by the procedure's name. A request that selects it by file or by legal
-//     decision does not count, because it may be only a repeat of the original adoption.
+//   - The withdrawal marks the requested version itself as faulty.
+//   - The requested version is in use, and the request gives neither files nor the reference of a legal decision. A
+//     request that gives either may be only a repeat of the original adoption.
 func (x *adopter) cancels(ending configlog.Adoption, version int, isRunning bool) bool {
 	isNamed := len(x.req.Files) == 0 && x.req.Decision == ""
 	return (ending.IsFaulty && ending.Version == version) || (isNamed && isRunning)

@@ -240,9 +240,9 @@ func correctedAmount(c *journal.Correction, granted *casefile.GrantedTime) calen
 	return granted.Added
 }
 
-// gainOfStep returns how much time the current step gains when an extension of a case timer is corrected to the given
-// amount. (A step can be extended along with a case timer.) The result is in a unit that can be added to the step's
-// limit. A zero amount means that the extension is removed, and gives zero.
+// gainOfStep returns the total extra time that the current step gets from a corrected extension of a case timer. (A
+// step can be extended along with a case timer.) The granted parameter is the original extension, and amount is its
+// corrected length, or zero if it is removed. The result is in a unit that can be added to the step's limit.
 func (d *decider) gainOfStep(
 	step *sla.Timer, granted *casefile.GrantedTime, amount calendar.Limit,
 ) (calendar.Limit, error) {
@@ -253,9 +253,9 @@ func (d *decider) gainOfStep(
 		amount.N = max(amount.N, 1) // "same day" may have an N of 0
 		return amount, nil
 	}
-	// The amount and the step's limit have different kinds of unit, such as calendar days and working days. A step that
-	// gains time in another kind of unit is always converted to working minutes; see stepAfter. So a step with any
-	// other unit gained nothing from this timer.
+	// The amount and the step's limit have different kinds of unit, such as calendar days and working days. In that
+	// situation, extending a step converts its limit to working minutes (see stepAfter). If the limit is in any other
+	// unit, this timer never extended the step.
 	if step.Limit.Unit != calendar.WorkingMinute {
 		return calendar.Limit{}, nil
 	}

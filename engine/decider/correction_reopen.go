@@ -61,9 +61,11 @@ func reopenNeeds(m *procedure.Machine, c *casefile.Case) []procedure.Need {
 	return needs
 }
 
-// reopenFields returns the form field that asks when the applicant came, for reopening a case that ended while it was
-// waiting for the applicant. It returns nil for any other case. The field is required if the case lapsed (the engine
-// ended it), because the reopened case would otherwise lapse again at once.
+// reopenFields returns the extra form field for reopening a case that ended while waiting for the applicant. In that
+// field, the officer states when the applicant brought the requested documents. The result is nil for any other case.
+//
+// The field is required if the engine ended the case because the wait ran out. The stated time ends the wait, which
+// would otherwise run out again at once.
 func (d *env) reopenFields(now time.Time) []Field {
 	before := d.c.BeforeEnding()
 	if before == nil || !awaitsApplicant(d.m, before) {

@@ -27,11 +27,11 @@ func withProblem(err error, problem casefile.Problem) error {
 	return withArg(refusal, "problem", string(problem))
 }
 
-// problemOf says whether a refused input is Missing or Invalid. It gives the value with which a new refusal starts, and
-// withProblem can replace that.
+// problemOf returns the default classification, Missing or Invalid, of the refused input named key. Callers can
+// override the default with withProblem.
 //
-// The command's Officer, Answer and Stated fields each have a single check for both problems, so they are Missing if
-// they are empty. Every other input is Invalid here, because a separate check reports missing values.
+// The result is Missing only if key names the command's Officer, Answer or Stated (an attested past time) and that
+// field is empty. For other inputs, a separate check reports missing values.
 func (d *env) problemOf(key string) casefile.Problem {
 	lacksOfficer := key == casefile.OfficerName && d.cmd.Officer == ""
 	lacksAnswer := key == casefile.AnswerName && d.cmd.Answer == 0

@@ -192,15 +192,17 @@ type recordedRun struct {
 	// the journal lacks the data to determine its limit. WouldBeLate then equals WasLate.
 	isUnknown bool
 
-	recorded    sla.Limit       // the limit in the journal, without extensions
-	tried       sla.Limit       // the limit under the assumed procedure version
-	date        procedure.Value // the field's value, if the limit is a date field
-	timerLimits []sla.Limit     // for a visit: the limit of each of Assumptions.Timers, if it started here
+	recorded sla.Limit       // the limit in the journal, without extensions
+	tried    sla.Limit       // the limit under the assumed procedure version
+	date     procedure.Value // the field's value, if the limit is a date field
+	// for a visit: the limit that each simulated timer (see Assumptions.Timers) would have if it started in this visit
+	timerLimits []sla.Limit
 
 	extensions []extension
-	replaced   []replacedLimit // limits that migrations replaced since the last correction
+	replaced   []replacedLimit // earlier limits that migrations replaced; cleared when the timer is corrected
 
-	// actual is the same run with no correction ignored. It is nil for a run of one of Assumptions.Timers.
+	// actual is this run as it really happened, including the corrections that Assumptions.Without tells WhatIf to
+	// ignore. It is nil for a simulated timer.
 	actual *recordedRun
 }
 

@@ -8,16 +8,17 @@ import (
 	"github.com/motcua/motcua/engine/loop"
 )
 
-// pingPongs is the detector for a case that two assignees send back and forth (A-B-A). The literature on ticket routing
-// calls this strict ping-pong. The detector runs only on the event logs of other systems. A log does not show why a
-// case was handed over, so a finding names both assignees.
+// pingPongs is the detector for a case that two assignees, A and B, send back and forth. The literature on ticket
+// routing calls this strict ping-pong. The detector runs only on the event logs of other systems. A log does not show
+// why a case was handed over, so a finding names both assignees.
 //
-// The level field says whether the assignees are units, or officers of one unit. The other fields are two thresholds,
-// and reaching either raises a finding:
+// The level field says whether the assignees are units, or officers of one unit. The other fields are thresholds on the
+// number of returns from B to A. Reaching either raises a finding:
 //
-//   - returns counts consecutive returns without progress. The case must then be sent out once more, so a value of 1
-//     reports A-B-A-B.
-//   - worked counts all the returns between the two assignees, even if work was done in between.
+//   - returns applies to consecutive returns without progress. It is reached only when A sends the case out again, so a
+//     value of 1 reports A-B-A-B.
+//   - worked applies even if work was done in between. It is reached at the return itself, so a value of 1 reports
+//     A-B-A.
 type pingPongs struct {
 	level           history.Level
 	returns, worked int

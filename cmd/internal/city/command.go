@@ -104,8 +104,9 @@ func (p *process) noteTransition(option *decider.Option, cmd *engine.Command, en
 	}
 }
 
-// noteActor sets p.actorUnit to the unit that is to blame if a command is misconduct. That is normally the unit that
-// has the case. If the command's officer is not in that unit, it is the officer's first unit.
+// noteActor sets p.actorUnit to the unit of the officer who gives cmd. The simulation needs that unit when it stages
+// misconduct and records who is to blame. An officer may be in several units, so noteActor prefers the unit that has
+// the case, and otherwise takes the first unit that lists the officer.
 func (p *process) noteActor(cmd *engine.Command) {
 	lists := func(u organisation.Unit) bool { return u.ListsOfficer(cmp.Or(cmd.For, cmd.Actor)) }
 	p.actorUnit = p.latest.Assignee.Unit

@@ -87,8 +87,9 @@ func (r *recorder) record(h *history.History) {
 }
 
 // note updates r's record of visits (stays in a state) and requests (child cases) for entry e. The entry may end or
-// extend the current visit, mark it overdue, or open child cases. It may also take the case's result back to be issued
-// again, which r.reissues counts. The caller adds the spans of time itself.
+// extend the current visit, mark it overdue or handed to somebody else, or open child cases. If the entry withdraws an
+// incorrect result that was waiting for collection, note increments r.reissues. The caller records the elapsed time
+// separately.
 func (r *recorder) note(e *history.Entry) {
 	switch {
 	case !e.Before.Started() || e.Before.Ended(): // the case was in no state visit

@@ -24,13 +24,14 @@ type Row struct {
 	Step string
 	// Spans points into Breakdown.Spans. It is never empty.
 	Spans []*Span
-	// Requests is set only in a wait for requests. It lists the requests for which this row is the last wait.
+	// Requests is set only if the row is a wait for requests. A request that the case waited for several times is
+	// listed only in the last such row.
 	Requests []*Request
 
 	// Used is the total working time of Spans.
 	Used time.Duration
-	// Allowed is the time budget. It comes from the step's timer, or is the remainder of the case's total time. If a
-	// late case was extended, keepOverrun may lower it. It is meaningful only if HasBudget is true.
+	// Allowed is the time budget. It comes from the step's timer, or is the remainder of the case's total time. It may
+	// be lowered so that extending a late case does not erase the overrun. It is meaningful only if HasBudget is true.
 	Allowed time.Duration
 	// HasBudget is false for a wait for requests, and for a row with no time limit.
 	HasBudget bool
