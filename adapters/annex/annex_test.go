@@ -154,7 +154,7 @@ Tổng thời gian: 3 ngày làm việc`
 		"Word":                   wordFile(t, paragraphs),
 		"Word with a letterhead": wordFile(t, letterhead+paragraphs),
 	} {
-		for lang, want := range map[i18n.Lang]string{i18n.EN: "only tables are read", i18n.VI: "chỉ đọc được bảng"} {
+		for lang, want := range map[i18n.Lang]string{i18n.EN: "copy the steps into a table", i18n.VI: "chỉ đọc được bảng"} {
 			report, err := Read(t.Context(), []byte(content), Options{Lang: lang})
 			must(t, err)
 

@@ -259,13 +259,13 @@ func TestHeadingOverTwoTimeColumnsRaisesQuestionWhichApplies(t *testing.T) {
 	for name, c := range map[string]struct{ heading, question string }{
 		"the unit above": {
 			"Thời gian (giờ);\n;;;Theo quy định;Sau cắt giảm\n",
-			"Does «Thời gian (giờ) – Sau cắt giảm» be used instead of «Thời gian (giờ) – Theo quy định»?",
+			"Should the column «Thời gian (giờ) – Sau cắt giảm» be used instead of «Thời gian (giờ) – Theo quy định»?",
 		},
 		"the unit below": {
 			"Thời gian;\nBước;Công việc;Người làm;Cũ (giờ);Mới (giờ)\n",
-			"Does «Thời gian – Mới (giờ)» be used instead of «Thời gian – Cũ (giờ)»?",
+			"Should the column «Thời gian – Mới (giờ)» be used instead of «Thời gian – Cũ (giờ)»?",
 		},
-		"no subheadings": {"Thời gian (giờ);\n", "Does the second apply instead of the first?"},
+		"no subheadings": {"Thời gian (giờ);\n", "Should the second column be used instead of the first?"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			guessed := read(t, "1. Treo băng rôn\nBước;Công việc;Người làm;"+c.heading+steps)
@@ -273,7 +273,7 @@ func TestHeadingOverTwoTimeColumnsRaisesQuestionWhichApplies(t *testing.T) {
 				if questions(report) != "column [2]" {
 					t.Fatalf("questions = %q, want column [2]:\n%s", questions(report), report.Text(i18n.EN))
 				}
-				equal(t, "the question", report.Questions[0].Text, "There are two columns of times. "+c.question)
+				equal(t, "the question", report.Questions[0].Text, "The table has two columns of time limits. "+c.question)
 				equal(t, "the total", totalOf(only(t, report)), "12 giờ làm việc")
 			}
 		})

@@ -48,6 +48,8 @@ func wantRows(t *testing.T, report *Report, titles string, leftOut ...string) {
 	}
 }
 
+const repealedByRow4 = "the procedure was not imported, because row 4 says that it is repealed"
+
 func TestPublishedProcedureListIsNotParsedAsSteps(t *testing.T) {
 	const list = `Stt;Mã TTHC;Tên thủ tục hành chính;Thời hạn giải quyết;Địa điểm thực hiện;Cơ quan thực hiện;Phí, lệ phí;Căn cứ pháp lý
 1;1.900004;Cấp phép đào giếng;10 ngày làm việc;Trung tâm Phục vụ hành chính công;Phòng Kinh tế;Không;Nghị định 1
@@ -90,7 +92,7 @@ Xây kè
 func TestDivisionOptionSetsStepOwnerOnlyForProcedureListRowsThatNameNoDivision(t *testing.T) {
 	list := printedHeading + digRow +
 		strings.Replace(fillRow, "Phòng Kinh tế", "UBND cấp xã", 1) + strings.Replace(dredgeRow, "Phòng Kinh tế", "", 1)
-	wantRows(t, readList(t, list, Options{}), "Đào giếng", "3: the row does not say which division", "4: the row does not say which division")
+	wantRows(t, readList(t, list, Options{}), "Đào giếng", "3: the row does not name the division", "4: the row does not name the division")
 
 	report := readList(t, list, Options{Division: "Văn phòng"})
 	wantRows(t, report, "Đào giếng, Lấp giếng, Nạo vét giếng")
@@ -109,13 +111,13 @@ func TestProcedureListImportSkipsSectionsOfOtherAdministrativeLevels(t *testing.
 	} {
 		t.Run(name, func(t *testing.T) {
 			line := strings.Count(list, "\n")
-			wantRows(t, readList(t, list, Options{}), "Lấp giếng", "3: the row is of the provincial level")
-			wantRows(t, readList(t, list, Options{Level: province}), "Đào giếng", fmt.Sprint(line, ": the row is of the commune level"))
+			wantRows(t, readList(t, list, Options{}), "Lấp giếng", "3: the row describes a province-level procedure")
+			wantRows(t, readList(t, list, Options{Level: province}), "Đào giếng", fmt.Sprint(line, ": the row describes a commune-level procedure"))
 		})
 	}
 
 	wantRows(t, readList(t, "DANH MỤC CẤP TỈNH, CẤP XÃ\n"+printedHeading+digRow, Options{}), "Đào giếng")
-	wantRows(t, readList(t, "CẤP HUYỆN\n"+printedHeading+digRow, Options{}), "", "3: the row is of the former district level")
+	wantRows(t, readList(t, "CẤP HUYỆN\n"+printedHeading+digRow, Options{}), "", "3: the procedure belongs to the abolished district level")
 }
 
 func TestProcedureListImportFiltersRowsByAdministrativeLevelColumn(t *testing.T) {
@@ -129,7 +131,7 @@ func TestProcedureListImportFiltersRowsByAdministrativeLevelColumn(t *testing.T)
 func TestDittoCellInProcedureListTakesValueOfCellAbove(t *testing.T) {
 	ditto := strings.NewReplacer("Không", "Như trên", "Phòng Kinh tế", "-nt-")
 	report := readList(t, printedHeading+ditto.Replace(digRow)+fillRow+ditto.Replace(dredgeRow), Options{})
-	wantRows(t, report, "Lấp giếng, Nạo vét giếng", "2: a cell refers to the row above")
+	wantRows(t, report, "Lấp giếng, Nạo vét giếng", "2: a cell says «as above»")
 	wantParts(t, report.Procedures[1].Text, "fee: 20.000 đồng", "officer@kinh_te")
 }
 
@@ -164,32 +166,32 @@ func TestRepealedProcedureIsNeverImported(t *testing.T) {
 		repealRow     = "1;1.900005;Lấp giếng;Nghị định 2\n"
 	)
 	for name, test := range map[string]struct{ rest, want string }{
-		"own headings":       {repealHeading + repealRow, "5: according to row 4 the procedure is repealed"},
+		"own headings":       {repealHeading + repealRow, "5: " + repealedByRow4},
 		"unmarked headings":  {"STT;Mã TTHC;Tên TTHC;Căn cứ\n" + repealRow, "5: this row's table needs columns"},
-		"section":            {"B;Thủ tục hành chính bị bãi bỏ\n" + fillRow, "5: according to row 4"},
-		"numbered section":   {"2;Thủ tục bãi bỏ\n" + fillRow, "5: according to row 4"},
-		"section with count": {"2;Thủ tục bãi bỏ;01 thủ tục\n" + fillRow, "5: according to row 4"},
-		"repeated headings":  {"II. DANH MỤC TTHC BÃI BỎ\n" + printedHeading + fillRow, "6: according to row 4"},
-		"sector below":       {"B;BÃI BỎ\nI;LĨNH VỰC MÔI TRƯỜNG, NÔNG THÔN MỚI\n" + fillRow, "6: according to row 4"},
-		"level below":        {"B;BÃI BỎ\nI;DANH MỤC CẤP XÃ\n" + fillRow, "6: according to row 4"},
-		"amending decree":    {"B. TTHC bãi bỏ theo Nghị định sửa đổi\n" + fillRow, "5: according to row 4"},
-		"replaced":           {"B. TTHC BỊ THAY THẾ\n" + fillRow, "5: according to row 4"},
-		"remark in a cell":   {strings.Replace(fillRow, "20.000 đồng", "Bãi bỏ theo Quyết định 5", 1), "4: according to row 4"},
-		"remark with a date": {strings.Replace(fillRow, "20.000 đồng", "- TTHC bị bãi bỏ ngày 01/07", 1), "4: according to row 4"},
-		"remark in words":    {strings.Replace(fillRow, "20.000 đồng", "Quyết định 5 bãi bỏ thủ tục này", 1), "4: according to row 4"},
-		"discontinued":       {strings.Replace(fillRow, "20.000 đồng", "Ngừng thực hiện từ 01/07", 1), "4: according to row 4"},
-		"named successor":    {strings.Replace(fillRow, "20.000 đồng", "Được thay thế bởi 1.900004", 1), "4: according to row 4"},
-		"remark after dash":  {strings.Replace(fillRow, "Lấp giếng", "Lấp giếng - bãi bỏ", 1), "4: according to row 4"},
-		"section with label": {"b);Bãi bỏ\n" + fillRow, "5: according to row 4"},
-		"count under limit":  {"2;Thủ tục bãi bỏ;;02 TTHC\n" + fillRow, "5: according to row 4"},
-		"mixed section":      {"II. DANH MỤC TTHC THAY THẾ, BÃI BỎ\n" + fillRow, "5: according to row 4"},
-		"origin below":       {"B;BÃI BỎ\nI;TTHC mới ban hành tại Quyết định 12\n" + fillRow, "6: according to row 4"},
-		"article":            {"Điều 2. Bãi bỏ các thủ tục sau:\n" + printedHeading + fillRow, "6: according to row 4"},
-		"no longer in force": {"II. Thủ tục không còn hiệu lực\n" + fillRow, "5: according to row 4"},
-		"no diacritics":      {"II. THU TUC BI BAI BO\n" + fillRow, "5: according to row 4"},
-		"heading of titles":  {"STT;Mã;TTHC bị bãi bỏ;Thời hạn;Cơ quan;Phí\n" + fillRow, "5: according to row 4"},
-		"replaced titles":    {strings.Replace(printedHeading, "hành chính", "bị thay thế", 1) + fillRow, "5: according to row 4"},
-		"remark after title": {strings.Replace(fillRow, "Lấp giếng", "Lấp giếng (đã bãi bỏ)", 1), "4: according to row 4"},
+		"section":            {"B;Thủ tục hành chính bị bãi bỏ\n" + fillRow, "5: " + repealedByRow4},
+		"numbered section":   {"2;Thủ tục bãi bỏ\n" + fillRow, "5: " + repealedByRow4},
+		"section with count": {"2;Thủ tục bãi bỏ;01 thủ tục\n" + fillRow, "5: " + repealedByRow4},
+		"repeated headings":  {"II. DANH MỤC TTHC BÃI BỎ\n" + printedHeading + fillRow, "6: " + repealedByRow4},
+		"sector below":       {"B;BÃI BỎ\nI;LĨNH VỰC MÔI TRƯỜNG, NÔNG THÔN MỚI\n" + fillRow, "6: " + repealedByRow4},
+		"level below":        {"B;BÃI BỎ\nI;DANH MỤC CẤP XÃ\n" + fillRow, "6: " + repealedByRow4},
+		"amending decree":    {"B. TTHC bãi bỏ theo Nghị định sửa đổi\n" + fillRow, "5: " + repealedByRow4},
+		"replaced":           {"B. TTHC BỊ THAY THẾ\n" + fillRow, "5: " + repealedByRow4},
+		"remark in a cell":   {strings.Replace(fillRow, "20.000 đồng", "Bãi bỏ theo Quyết định 5", 1), "4: " + repealedByRow4},
+		"remark with a date": {strings.Replace(fillRow, "20.000 đồng", "- TTHC bị bãi bỏ ngày 01/07", 1), "4: " + repealedByRow4},
+		"remark in words":    {strings.Replace(fillRow, "20.000 đồng", "Quyết định 5 bãi bỏ thủ tục này", 1), "4: " + repealedByRow4},
+		"discontinued":       {strings.Replace(fillRow, "20.000 đồng", "Ngừng thực hiện từ 01/07", 1), "4: " + repealedByRow4},
+		"named successor":    {strings.Replace(fillRow, "20.000 đồng", "Được thay thế bởi 1.900004", 1), "4: " + repealedByRow4},
+		"remark after dash":  {strings.Replace(fillRow, "Lấp giếng", "Lấp giếng - bãi bỏ", 1), "4: " + repealedByRow4},
+		"section with label": {"b);Bãi bỏ\n" + fillRow, "5: " + repealedByRow4},
+		"count under limit":  {"2;Thủ tục bãi bỏ;;02 TTHC\n" + fillRow, "5: " + repealedByRow4},
+		"mixed section":      {"II. DANH MỤC TTHC THAY THẾ, BÃI BỎ\n" + fillRow, "5: " + repealedByRow4},
+		"origin below":       {"B;BÃI BỎ\nI;TTHC mới ban hành tại Quyết định 12\n" + fillRow, "6: " + repealedByRow4},
+		"article":            {"Điều 2. Bãi bỏ các thủ tục sau:\n" + printedHeading + fillRow, "6: " + repealedByRow4},
+		"no longer in force": {"II. Thủ tục không còn hiệu lực\n" + fillRow, "5: " + repealedByRow4},
+		"no diacritics":      {"II. THU TUC BI BAI BO\n" + fillRow, "5: " + repealedByRow4},
+		"heading of titles":  {"STT;Mã;TTHC bị bãi bỏ;Thời hạn;Cơ quan;Phí\n" + fillRow, "5: " + repealedByRow4},
+		"replaced titles":    {strings.Replace(printedHeading, "hành chính", "bị thay thế", 1) + fillRow, "5: " + repealedByRow4},
+		"remark after title": {strings.Replace(fillRow, "Lấp giếng", "Lấp giếng (đã bãi bỏ)", 1), "4: " + repealedByRow4},
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantRows(t, readList(t, top+test.rest, Options{}), "Đào giếng", test.want)
@@ -206,7 +208,7 @@ func TestProcedureListImportSkipsRepealedRowsAndKeepsOthers(t *testing.T) {
 	list := "Điều 2. Bãi bỏ Quyết định số 3 về thủ tục cấp tỉnh.\n" + printedHeading +
 		strings.Replace(digRow, "Đào giếng", "Hủy bỏ giấy phép đào giếng", 1) +
 		"B;TTHC BỊ BÃI BỎ\n" + fillRow + "C;TTHC ĐƯỢC SỬA ĐỔI, BỔ SUNG\n" + dredgeRow
-	wantRows(t, readList(t, list, Options{}), "Hủy bỏ giấy phép đào giếng, Nạo vét giếng", "5: according to row 4")
+	wantRows(t, readList(t, list, Options{}), "Hủy bỏ giấy phép đào giếng, Nạo vét giếng", "5: "+repealedByRow4)
 }
 
 func TestProcedureListWithTwoTitleColumnsIsRejectedWithExplanation(t *testing.T) {

@@ -92,7 +92,7 @@ func TestInvalidCatalogueSheetRowIsSkippedAndReportedWithRowNumberAndReason(t *t
 		"1.00008;A;;;Phòng Kinh tế;1 ngày":                 "all its digits",
 		"1.900077;A;;;Phòng Kinh tế;1 ngày":                "row 2 describes",
 		"1.000001;;;;Phòng Kinh tế;1 ngày":                 "title is missing",
-		"1.000001;A;;;;1 ngày":                             "does not say which division",
+		"1.000001;A;;;;1 ngày":                             "does not name the division",
 		"1.000001;A;;;Phòng Tư pháp;1 ngày":                "no unit «Phòng Tư pháp»",
 		"1.000001;A;;;Phòng Kinh tế;":                      "limit is missing",
 		"1.000001;A;;;Phòng Kinh tế;1":                     "«1» is not",

@@ -51,7 +51,7 @@ var operationDescriptions = map[string]string{
 	"applicant-cases": "Lists the cases that the calling service, identified by its name, has opened for this applicant. The newest case comes first, and actions and papers are omitted. " +
 		"A district that cannot be reached is named under `missing`. A caller who uses a receipt gets only the case of that receipt.",
 	"applicant-case": "Another person's case gets status 404. With a receipt, an unknown number and a wrong code both get 401. " +
-		"Failed attempts are limited by case number and by client address. Attempts over the limit get 429.",
+		"Failed attempts are limited by case number and by client address. Further attempts get 429.",
 	"applicant-do": "The action's id is also its idempotency key. Sending the same input again is a safe retry, even if the action is no longer offered. " +
 		"The status is 409 if the input differs from the first attempt, or if the office's request has changed. If the input is refused, `errors` names every bad field.",
 	"applicant-paper": "A paper of the kind `file` is returned as a download. Any other paper is a slip, which is returned as JSON or, " +

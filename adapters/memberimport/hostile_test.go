@@ -85,7 +85,7 @@ func TestAtMost100DiagnosticsAreReported(t *testing.T) {
 	for line := 2; line <= 101; line++ {
 		hundred = append(hundred, fmt.Sprintf("a, row %d: ", line))
 	}
-	andMore := slices.Concat(hundred, []string{"the list is incomplete; only the first 100 are listed"})
+	andMore := slices.Concat(hundred, []string{"the list is incomplete; only the first 100 items are shown"})
 
 	f.expectRefusal([]string{staffHeadings + numbered("9,u%d,An,Ủy ban,signer\n", 100)}, hundred...)
 	f.expectRefusal([]string{staffHeadings + numbered("9,u%d,An,Ủy ban,signer\n", 101)}, andMore...)

@@ -233,8 +233,8 @@ func TestStaffSheetAcceptsRoleDisplayTitlesAndUnknownRoleErrorListsValidTitles(t
 	f.loadFile(strings.Replace(provinceFile, "signer: ubnd", "signer: ubnd, van_thu: ubnd", 1))
 	const districts, headings = "Code,Title\n4,Xã Tân An\n", "Code,Login,Name,Unit,Roles\n"
 	f.expectRefusal([]string{districts, headings + "4,yen,Yến,Ủy ban,Citizen reception"},
-		"b, row 2: «Citizen reception» includes an unknown role; use only roles that the district has bound to a unit, or these: "+
-			"One-stop desk, Responsible officer")
+		"b, row 2: the list of roles «Citizen reception» includes an unknown role; "+
+			"use only roles that the district has bound to a unit, or these: One-stop desk, Responsible officer")
 
 	staff := headings + `4,yen,Yến,Ủy ban,"bộ phận một cửa; Lãnh đạo phòng, Signatory, signer, van_thu"`
 	f.mustLoad(districts, staff)
@@ -295,15 +295,15 @@ func TestInvalidSheetsReportAllDiagnosticsAndLoadNothing(t *testing.T) {
 		"a, row 7: no district has the code «99»",
 		"a, row 8: the district named in this cell has no unit «Nam»; write one of its units: Tân An; Tân Ân",
 		"a, row 9: «Tân An» names no unit",
-		"a, row 10: this department has no staff rows",
+		"a, row 10: this department has no rows in the staff sheet",
 		"a, row 11: code «1-6»",
 		"a, row 12: the district's class «xa-xôi»",
 		"b, row 8: no district has the code «77»",
 		"b, row 9: the login «Yen» also appears in b, row 2",
 		"b, row 10: the login «lan» is in use",
-		"b, row 11: «cuc» is already listed for this unit, in b, row 5",
+		"b, row 11: the login «cuc» is already listed for this unit, in b, row 5",
 		"b, row 12: the district named in this cell has no unit «Phòng Lạ»",
-		"b, row 13: «singer» has an unknown role",
+		"b, row 13: the list of roles «singer» includes an unknown role",
 		`b, row 14: "g g" cannot be`,
 		"b, row 15: ",
 		"b, row 16: «clerk» is in a column without a heading",
@@ -323,14 +323,14 @@ func TestReloadingOldWorkbookKeepsLaterStaffChanges(t *testing.T) {
 	renamed := strings.Replace(districtSheet, "Xã Tân An", "Phường Tân An", 1)
 	_, notes := f.mustLoad(renamed, staffSheet+"9,moi,Lý Mới,Ủy ban,signer\n")
 	ward = f.file(firstWard)
-	if ward.HasOfficer("anh") || ward.Title.VI != "Phường Tân An" || !strings.HasPrefix(notes, "b, row 3: the row was left") {
+	if ward.HasOfficer("anh") || ward.Title.VI != "Phường Tân An" || !strings.HasPrefix(notes, "b, row 3: the row was not loaded") {
 		t.Errorf("the notes are %q, and the ward is\n%s", notes, source.FormatDistrict(ward))
 	}
 	if !f.file("xa-moi-00009").HasOfficer("moi") {
 		t.Error("the ward without staff took none")
 	}
 
-	f.expectRefusal([]string{"Code,Title\n90,Xã Mới\n"}, "a, row 2: «Xã Mới» exists already")
+	f.expectRefusal([]string{"Code,Title\n90,Xã Mới\n"}, "a, row 2: the district «Xã Mới» already exists")
 }
 
 func TestReloadingOldWorkbookDoesNotRevertDistrictDetailsChangedSince(t *testing.T) {
@@ -340,7 +340,7 @@ func TestReloadingOldWorkbookDoesNotRevertDistrictDetailsChangedSince(t *testing
 	f.mustLoad(old)
 	f.mustLoad(headings + "4,Phường Tân An,island,2 phố Mới,0900 000 200,4: Phòng Văn hóa\n")
 
-	if records, notes := f.mustLoad(old); records != 0 || strings.Count(notes, "has since changed it") != 5 {
+	if records, notes := f.mustLoad(old); records != 0 || strings.Count(notes, "has since replaced it") != 5 {
 		t.Errorf("the old workbook adds %d records, and the notes are %q", records, notes)
 	}
 }

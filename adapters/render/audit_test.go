@@ -60,7 +60,8 @@ func TestTheSummaryOfAnAuditFitsOnOneScreen(t *testing.T) {
 	for _, want := range []string{
 		"Kept Confirmed Unconfirmed Late Pending Possible buck-passing w29 2 0 30 0 0 1",
 		"w25 2 0 26 0 0 1 25 other districts 50 0 325 0 0 25 in all 60 0 465 0 0 30",
-		"list): promise: 465 cases are on time only by the office's own unconfirmed record (a, …) check0: w0: it; and 1 more",
+		"list): promise: 465 cases are on time according to the office's own record, " +
+			"but nobody else has confirmed that record (a, …) check0: w0: it; and 1 more",
 		"check18, check19",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
@@ -84,7 +85,8 @@ func TestAuditSummaryExplainsWhyFindingCountsMoreUnconfirmedOnTimeCasesThanTable
 		Findings: []auditview.AuditFinding{{Check: auditview.CheckOriginalDue, Count: 23}},
 	}
 
-	const want = "23 cases are on time only by the office's own unconfirmed record; the table counts only 18, because the others are confidential or are counted with"
+	const want = "23 cases are on time according to the office's own record, but nobody else has confirmed that record; " +
+		"the table counts only 18, because the others are confidential or are counted with"
 	if text := (AuditSummary{Audit: audit}).Text(i18n.EN); !strings.Contains(text, want) {
 		t.Errorf("%q is not in\n%s", want, text)
 	}

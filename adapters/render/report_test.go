@@ -54,8 +54,8 @@ func TestPastPeriodReportStatesDateUpToWhichHoursAreCounted(t *testing.T) {
 
 	past := textAt(end.AddDate(0, 0, 15))
 	for _, want := range []string{
-		"FINDINGS\n  These hours are counted up to 31/03/2026 17:00,",
-		"on time in it)\n  These hours are counted up to 15/04/2026 17:00,",
+		"FINDINGS\n  The hours in the findings below are counted up to 31/03/2026 17:00,",
+		"on time in it)\n  The hours in this table are counted up to 15/04/2026 17:00.",
 	} {
 		if !strings.Contains(past, want) {
 			t.Errorf("nothing says %q:\n%s", want, past)
@@ -85,12 +85,12 @@ func TestWorkLogAddsNoteWhenItsOverrunTotalDiffersFromOverviewTotal(t *testing.T
 	log.Items = []report.CompletedWork{{Overrun: 2 * 3600, Zone: calendar.Vietnam.Zone()}}
 
 	text := workLogText(log, i18n.EN)
-	if !strings.Contains(text, "2 h is the overrun of the steps below") || !strings.Contains(text, "5 h is the overview's") {
+	if !strings.Contains(text, "2 h is the overrun of the steps below") || !strings.Contains(text, "5 h is the overrun shown in the overview") {
 		t.Errorf("the totals are not explained:\n%s", text)
 	}
 
 	log.OverrunSeconds = 2 * 3600
-	if text := workLogText(log, i18n.EN); strings.Contains(text, "overview's") {
+	if text := workLogText(log, i18n.EN); strings.Contains(text, "shown in the overview") {
 		t.Errorf("equal totals are explained:\n%s", text)
 	}
 }

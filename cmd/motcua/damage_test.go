@@ -53,7 +53,7 @@ func TestCommandsSayWhichCaseIsDamaged(t *testing.T) {
 	}
 
 	status, out, errs = d.run("case", "do", broken, sound, "claim", "--as", "em", "--at", "2026-11-17T09:10")
-	if status != 1 || !strings.Contains(out, "is damaged") || !strings.Contains(out, "Recorded for 1 of 2 cases") {
+	if status != 1 || !strings.Contains(out, "is damaged") || !strings.Contains(out, "The command was recorded for 1 of 2 cases") {
 		t.Errorf("case do: exit %d\n%s%s", status, out, errs)
 	}
 }

@@ -37,7 +37,7 @@ func TestMissingDatabasePrivilegesErrorExplainsHowToGrantThem(t *testing.T) {
 	told(cli.StatusBadInput, "only its owner can create them", "migrate", "--db", as("stranger"))
 	told(cli.StatusBadInput, "create it with", "case", "list", "--db", as("stranger"))
 	told(0, `"created": true`, "migrate", "--json", "--db", owners)
-	told(cli.StatusFailed, "grant motcua_app to that role", "case", "list", "--db", as("stranger"))
+	told(cli.StatusFailed, "grant motcua_app to that user", "case", "list", "--db", as("stranger"))
 	must(t, pgtest.Exec(owners, "grant motcua_app to member"))
 	told(0, "There are no cases.", "case", "list", "--db", as("member"))
 	told(0, `"created": false`, "migrate", "--json", "--db", as("member"))
@@ -49,7 +49,7 @@ func TestMissingDatabasePrivilegesErrorExplainsHowToGrantThem(t *testing.T) {
 	must(t, err)
 	must(t, pgtest.Exec(own, "alter database "+strings.TrimPrefix(u.Path, "/")+" owner to clerk"))
 	u.User = url.User("clerk")
-	told(cli.StatusFailed, "grant motcua_app to that role", "migrate", "--db", u.String())
+	told(cli.StatusFailed, "grant motcua_app to that user", "migrate", "--db", u.String())
 	must(t, pgtest.Exec(own, "grant motcua_app to clerk"))
 	told(0, "is ready, real time", "migrate", "--db", u.String())
 	told(cli.StatusRejected, "there are no cases", "audit", "replay", "--db", u.String())
@@ -73,7 +73,7 @@ func TestDatabaseStatusPrintsAlarmsSeparatelyFromRecommendations(t *testing.T) {
 	got := render.Text(render.Database{DB: "db", Warnings: []render.ServerSetting{
 		{Message: i18n.Text{EN: "a small log"}}, {Message: i18n.Text{EN: "a dead worker"}, IsAlarm: true},
 	}}, i18n.EN)
-	if want := "db has its tables, real time, but NEEDS ATTENTION NOW:\n  a dead worker\n" +
+	if want := "db has all its tables and uses real time, but NEEDS ATTENTION NOW:\n  a dead worker\n" +
 		"The database was already up to date, so this command did not upgrade it.\n" +
 		"Recommended server settings:\n  a small log\n"; got != want {
 		t.Errorf("got\n%swant\n%s", got, want)

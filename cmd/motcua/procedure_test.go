@@ -32,7 +32,7 @@ func TestProcedureLintPrintsDiagnosticsAndSetsExitStatus(t *testing.T) {
 			[]string{":19:5 timers.legal.stops: C03 không có", ":28:42 ", ":39:5 ", "1 tệp, 3 lỗi, 0 cảnh báo"},
 			"",
 		},
-		{"warnings only", []string{warned, "--lang=en"}, 0, []string{"C36 this is never used", "1 file, 0 errors, 2 warnings"}, ""},
+		{"warnings only", []string{warned, "--lang=en"}, 0, []string{"C36 this item is declared, but nothing in the procedure uses it", "1 file, 0 errors, 2 warnings"}, ""},
 		{"warnings only, strictly", []string{warned, "--strict"}, 1, []string{"C36"}, ""},
 		{"several files", []string{warned, faulty, base}, 2, []string{"C40", "3 tệp, 5 lỗi, 2 cảnh báo"}, ""},
 		{"a file that is missing", []string{base, "none.yaml"}, 2, []string{"2 tệp, 1 lỗi"}, "none.yaml"},

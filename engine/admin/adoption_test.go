@@ -245,7 +245,7 @@ func TestProceduresIssuedByOneLegalDecisionAreAdoptedAndWithdrawnTogether(t *tes
 	p.skipTo(3)
 	faulty.Inject(storetest.Fault{Op: "Append", Call: 2})
 	_, err = adopt(admin.Adoption{Decision: first}, "x1 yy1,")
-	wantText(t, fmt.Sprint(err), "recorded in only 1 of 3 configurations")
+	wantText(t, fmt.Sprint(err), "recorded for only 1 of the 3 provinces or districts")
 	doc, _ := adopt(admin.Adoption{Decision: first}, "x1 yy1,x1 yy1")
 	wantText(t, render.Text(doc, i18n.EN), "These procedures affect no district: z")
 
@@ -320,9 +320,9 @@ func TestAdoptRejectsTwoProceduresWithSameCodeAndGovernmentLevelUnlessMarkedAsVa
 	adopt := func(isVariant bool, files ...source.File) error {
 		return ErrOf(admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Files: files, IsVariant: isVariant, Districts: []string{"a"}}))
 	}
-	wantText(t, fmt.Sprint(adopt(false, coded("x", "commune"), coded("yy", "commune"))), "«yy» has the code 1.000001, like «x»")
+	wantText(t, fmt.Sprint(adopt(false, coded("x", "commune"), coded("yy", "commune"))), "«yy» has the same code (1.000001) as «x»")
 	Must(t, adopt(false, coded("x", "commune")))
-	wantText(t, fmt.Sprint(adopt(false, coded("yy", "commune"))), "«yy» has the code 1.000001, like «x»")
+	wantText(t, fmt.Sprint(adopt(false, coded("yy", "commune"))), "«yy» has the same code (1.000001) as «x»")
 	Must(t, adopt(false, coded("z", "province")))
 	Must(t, adopt(true, coded("yy", "commune")))
 }
@@ -343,7 +343,7 @@ func TestAdoptRejectsChangeLeavingParentProcedureWithoutCompatibleChildProcedure
 	}
 	Must(t, adopt(decided("whole", 1, "2/QĐ")))
 	p.publish(part(1, "old"))
-	wantText(t, fmt.Sprint(adopt(whole(2, "old"))), "version 2 of «whole» opens «part», which would not be in force")
+	wantText(t, fmt.Sprint(adopt(whole(2, "old"))), "version 2 of «whole» opens child cases of «part», which would not be in force")
 	Must(t, adopt(part(1, "old")))
 	Must(t, adopt(whole(2, "old")))
 	wantText(t, fmt.Sprint(adopt(part(2, "new"))), "version 2 of «whole» cannot open a child case under version 2 of «part»")
@@ -393,7 +393,7 @@ func TestAdoptNeverActivatesProcedureVersionBeforeItsEffectiveDate(t *testing.T)
 	refuse := func(file string, o admin.LoadOptions) {
 		t.Helper()
 		_, err := p.TryLoad(file, o)
-		wantText(t, fmt.Sprint(err), "is adopted, and needs the role «chair»")
+		wantText(t, fmt.Sprint(err), "needs the role «chair», but this file binds that role to no unit")
 	}
 	for _, o := range []admin.LoadOptions{{}, {DryRun: true}, {On: dayAfter(1)}} {
 		refuse(commune("a"), o)
@@ -495,7 +495,7 @@ func TestAdoptRejectsCalendarThatAltersExistingEditionOrCoversFewerDates(t *test
 		return admin.For(p.Client).Adopt(t.Context(), admin.Adoption{Calendar: cal})
 	}
 	_, err := adopt("1")
-	wantText(t, fmt.Sprint(err), "edition «1» is in force with other contents")
+	wantText(t, fmt.Sprint(err), "a different calendar is already in force as edition «1»")
 
 	data.From, data.To = calendar.DateOf(2026, 1, 1), calendar.DateOf(2026, 12, 31)
 	_, err = adopt("0") // it sorts before the edition that ships
@@ -771,7 +771,7 @@ func TestMigrationLeavesCaseOnOldVersionIfNewVersionRemovesOrRenamesItsFirstStep
 	for steps, want := range map[string]string{
 		work + sign:              "1 case migrated; 1 stayed", // one must finish the scan
 		scan + work + ask + sign: "2 cases migrated",
-		strings.Replace(scan, "scan", "receive", 1) + work + sign: "requires a step that the case has not been through",
+		strings.Replace(scan, "scan", "receive", 1) + work + sign: "has not been through an earlier step that the new version requires",
 	} {
 		p := virtualProvince(t)
 		p.publish(short(1, scan+work+sign), short(2, steps))

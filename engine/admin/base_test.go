@@ -96,7 +96,7 @@ func TestLoadingProvinceChangeWithExportedWardFileFailsAndAdvisesLoadingProvince
 	renaming := edited(standardOwner, "title: Desk", "title: Front desk")
 
 	_, err := admin.For(p.Client).LoadDistricts(t.Context(), districtFiles(renaming, hiring()), admin.LoadOptions{})
-	if !errors.Is(err, errs.ErrConflict) || !strings.Contains(err.Error(), "first load the province's file alone") {
+	if !errors.Is(err, errs.ErrConflict) || !strings.Contains(err.Error(), "load the province's file alone, then export") {
 		t.Fatalf("loading both files = %v, want ErrConflict with the order of the loads", err)
 	}
 
@@ -201,7 +201,7 @@ func TestLoadWarnsWhenDistrictFileConflictsWithAlreadyScheduledFile(t *testing.T
 		want           string
 	}{
 		{withPhone("113"), withPhone("115"), "both alter the unit «desk»"},
-		{under("desk", "office"), under("office", "desk"), "can no longer be recorded"},
+		{under("desk", "office"), under("office", "desk"), "can no longer be applied"},
 		{withPhone("113"), closing(4), ""},
 	} {
 		for _, o := range []admin.LoadOptions{{}, {DryRun: true}, {On: inMarch(5)}, {On: inMarch(20)}, {On: inMarch(20), DryRun: true}} {
@@ -223,8 +223,8 @@ func TestScheduledDistrictFileKeepsLaterAuthorsConflictingValueAndAppliesItsOthe
 		second  calendar.Date
 		warning string
 	}{
-		"a later change":            {0, "will not overwrite"},
-		"a later file, due earlier": {inMarch(5), "will not overwrite"},
+		"a later change":            {0, "earlier change will stay"},
+		"a later file, due earlier": {inMarch(5), "earlier change will stay"},
 		"a later file, due later":   {inMarch(20), "the file's values apply"},
 	} {
 		c := wardWithHistory(t)
@@ -256,7 +256,7 @@ func TestEditConflictingWithScheduledDistrictFileGetsWarningAndIsNotedInDistrict
 	Must(t, c.Advance(t.Context(), Monday.AddDate(0, 0, 20)))
 	history, err := admin.For(c.Operator().InDistrict("ward").InLanguage(i18n.EN)).DistrictHistory(t.Context())
 	Must(t, err)
-	if got := history.Changes[len(history.Changes)-2].Message; got != "this person's file scheduled for 10/03/2026 did not overwrite other changes to the unit «desk»" {
+	if got := history.Changes[len(history.Changes)-2].Message; got != "the district file that this person scheduled for 10/03/2026 did not overwrite other changes to the unit «desk»" {
 		t.Errorf("the record before the end of the plan: %s", got)
 	}
 }

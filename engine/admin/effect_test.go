@@ -214,7 +214,7 @@ func TestLoadResultNamesUnavailableWardWithoutReportingItsChanges(t *testing.T) 
 	db.Inject(storetest.Fault{District: "b"})
 	effect := p.loadAll(admin.LoadOptions{}, standardOwner+dayOff(3))
 	wantOutline(t, effect, "province changed 0, a changed 1")
-	wantText(t, fmt.Sprint(effect.Notes), "no answer from b")
+	wantText(t, fmt.Sprint(effect.Notes), "could not be reached: b")
 }
 
 func TestLoadResultForProvinceOfficerDoesNotCountConfidentialCasesOfWards(t *testing.T) {

@@ -151,7 +151,7 @@ func TestApplyIsIdempotent(t *testing.T) {
 				theirs, err := stranger.Apply(t.Context(), by(stranger))
 				if test.key != "" {
 					w.wantError("a stranger with her key", err, errs.ErrConflict)
-					w.want("the advice is for officers", strings.Contains(fmt.Sprint(err), "that case"), false)
+					w.want("the advice is for officers", strings.Contains(fmt.Sprint(err), "the existing case"), false)
 				} else {
 					w.ok(err)
 				}

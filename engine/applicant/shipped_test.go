@@ -157,7 +157,7 @@ func TestBirthRegistrationApplicantSeesCorrectedDraftAndIsWarnedWhenResultIsReis
 	v.act("anh", v.seen().Number, "sign", nil)
 	v.office("stamped", input{"signed": v.pdf("birth")})
 	v.office("reissue", input{"reason": marker})
-	v.wantSaid("do not use any copy of that one. The case is being processed.")
+	v.wantSaid("do not use any copy of that decision. The case is being processed.")
 }
 
 func TestApplicantSeesRefusalDocumentLabelledAsRefusalRatherThanResult(t *testing.T) {

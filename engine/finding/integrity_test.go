@@ -147,7 +147,7 @@ func TestLateAndRepeatedApologiesInOneCaseFormOneFindingWithStableID(t *testing.
 		06/02/2026 09:00 appraiser apologise reason promised=2026-02-10
 		09/02/2026 09:00 appraiser apologise reason promised=2026-02-12`)
 	w.wantFindings("missing-apology", "4,5,6 09/02/2026 09:00 8h0m0s")
-	w.wantSentence("missing-apology", "without an apology")
+	w.wantSentence("missing-apology", "the applicant had no apology")
 	if finding.IndexByID(w.findings(), id) < 0 {
 		t.Errorf("the id %s is lost", id)
 	}

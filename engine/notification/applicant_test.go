@@ -146,7 +146,7 @@ func TestApplicantEmailAddressRejectedByMailServerIsNotRetriedUntilCorrected(t *
 	c.expect(10*time.Minute, "applicant:supplement")
 	c.correct(id, engine.Correct, "an", "phone", "Nobody, nobody@home.example")
 	c.expect(25*time.Hour, "")
-	c.wantOnCase(id, "has not been notified of the office's request", "their address was refused at")
+	c.wantOnCase(id, "has not been notified of the office's request", "the applicant's address was rejected at")
 	if a := c.alert("notification_rejected"); c.Rejected != 1 || !a.IsDue() || !strings.Contains(a.Cause.EN, "ward-260302-0001") {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, a)
 	}
@@ -307,7 +307,7 @@ func TestEmailRejectedByMailServerDoesNotBlockNextEmailToSameApplicant(t *testin
 	c.expect(10*time.Minute, "")
 	c.Act(id, "pass", "an")
 	c.expect(10*time.Minute, "")
-	c.wantOnCase(id, "has not been notified of the new date", "was refused at")
+	c.wantOnCase(id, "has not been notified of the new date", "was rejected at")
 	c.Act(id, "sign", "chi")
 	if c.expect(10*time.Minute, "applicant:result"); c.Rejected != 1 || c.alert("notification_rejected").What != "" {
 		t.Errorf("%d attempts, and the alert %+v", c.Rejected, c.alert("notification_rejected"))

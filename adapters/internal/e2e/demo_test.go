@@ -146,7 +146,7 @@ func testDemoRoles(t *testing.T, site string) {
 	}
 
 	choose("How a due date is calculated")
-	if strings.Contains(b.Eval(`document.body.textContent`), "so it was extended with the case") {
+	if strings.Contains(b.Eval(`document.body.textContent`), "so the step is not due before the case is") {
 		t.Error("the proof takes a return to a step for an extension")
 	}
 

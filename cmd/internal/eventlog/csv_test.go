@@ -123,7 +123,7 @@ func TestCSVReaderRejectsMalformedOrOversizedFiles(t *testing.T) {
 		{"utf-16", strings.NewReader("\xff\xfea\x00"), "line 1, column 1: the file is UTF-16"},
 		{"latin1", strings.NewReader("case:concept:name,a\n1,x\n2,\xe9\n"), "line 3, column 3: the text is not UTF-8"},
 		{"a byte of no text", strings.NewReader("case:concept:name,a\n1,\"\xff\"\n"), "line 2, column 3: the text is not UTF-8"},
-		{"no case", strings.NewReader("a,b\n"), `line 1, column 1: there is no column "case:concept:name"; specify --case-column; the log has: a, b`},
+		{"no case", strings.NewReader("a,b\n"), `line 1, column 1: there is no column "case:concept:name"; name the right column with --case-column; the log has these columns: a, b`},
 		{"too few cells", strings.NewReader("case:concept:name,a\n1,x\n2\n"), "line 3, column 1: the number of cells"},
 		{"an open quote", strings.NewReader("case:concept:name,a\n1,\"x\n"), "line 2, column 6: a quote"},
 		{"an endless cell", &repeat{head: "case:concept:name,a\n1,\"", unit: "x", n: 1 << 30}, "line 2, column 1: a line is longer than 131072 bytes"},

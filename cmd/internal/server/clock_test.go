@@ -89,17 +89,17 @@ func TestClockJumpIsReportedUntilAdministratorConfirmsClock(t *testing.T) {
 	ahead.Store(int64(48 * time.Hour))
 	expect("an", "/readyz", "", http.StatusServiceUnavailable, "motcua recover clock")
 	expect("an", "/api/v1/cases", "", http.StatusOK, `"untrusted_clock"`)
-	expect("an", "/api/v1/cases", `{"procedure": "permit"}`, http.StatusServiceUnavailable, doubt)
+	expect("an", "/api/v1/cases", `{"procedure": "permit"}`, http.StatusServiceUnavailable, "the last time known to be correct")
 	if strings.Contains(expect("an", "/", "", http.StatusOK, doubt), `href="/clock"`) {
 		t.Error("an officer is invited to confirm the clock")
 	}
 	typed := "now=" + calendar.Vietnam.Local(now()).Format("2006-01-02T15:04")
 	expect("an", "/clock", typed, http.StatusForbidden, "")
 	expect("ich", "/procedures", "", http.StatusOK, `href="/clock"`)
-	expect("ich", "/clock", "now=2020-01-01T08:00", http.StatusUnprocessableEntity, "if the clock is wrong, correct it")
+	expect("ich", "/clock", "now=2020-01-01T08:00", http.StatusUnprocessableEntity, "correct whichever is wrong")
 	expect("ich", "/clock", typed, http.StatusSeeOther, "")
 	expect("an", "/readyz", "", http.StatusOK, "")
-	expect("ich", "/api/v1/districts/xa-a/history", "", http.StatusOK, "clock confirmed")
+	expect("ich", "/api/v1/districts/xa-a/history", "", http.StatusOK, "the new time was confirmed as correct")
 	if files, _ := os.ReadDir(folder); len(files) == 0 || !strings.HasPrefix(files[len(files)-1].Name(), "motcua-before-") {
 		t.Errorf("the backups are %v", files)
 	}

@@ -211,7 +211,7 @@ func TestExcusingChildRequestsDelayFromParentCaseIsRefused(t *testing.T) {
 	a := attribution.Of(w.history())
 	wait := a.Requests[1].Wait.Spans[0]
 	refusal := a.CheckRuling("chair", &journal.Ruling{From: wait.From, To: wait.To})
-	if refusal == nil || !strings.Contains(refusal.Reason.EN, "make the ruling in the request's own case") {
+	if refusal == nil || !strings.Contains(refusal.Reason.EN, "in the child case that handles the request") {
 		t.Errorf("the refusal is %+v", refusal)
 	}
 }

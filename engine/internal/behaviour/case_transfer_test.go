@@ -369,7 +369,7 @@ func TestAuditChecksCaseChainAgainstOtherDistrict(t *testing.T) {
 
 		verdict, err := audit.Replay(t.Context(), k.Store, audit.Options{})
 		Must(t, err)
-		if verdict.OK || !strings.Contains(verdict.FirstDiscrepancy.English, "previous case") {
+		if verdict.OK || !strings.Contains(verdict.FirstDiscrepancy.English, "the earlier case that it continues") {
 			t.Errorf("a forged trail gives %+v", verdict.FirstDiscrepancy)
 		}
 	})
@@ -490,7 +490,7 @@ func TestTimeOfReceiptOfTransferredCaseCannotBeCorrectedToBeforeTransfer(t *test
 		}
 		wantRefusal := func() {
 			t.Helper()
-			if err := receivedAt("09:00"); err == nil || !strings.Contains(err.Error(), "counts from its arrival in this district") {
+			if err := receivedAt("09:00"); err == nil || !strings.Contains(err.Error(), "its time here counts from its arrival") {
 				t.Errorf("stating the first receipt = %v, want a refusal", err)
 			}
 		}

@@ -88,7 +88,7 @@ func TestDroppingProcedureWithOpenCasesGivesWarning(t *testing.T) {
 	without := strings.NewReplacer("permit: {version: 1}", "opinion: {version: 1}", "  boss: [office]\n  police: [\"police:hq\"]", "  expert: [desk]",
 		"  desk: [desk]\n", "", "[desk]}", "[expert]}", "an: [desk]", "an: [expert]", "[boss]", "[expert]").Replace(MergedWard)
 	l, err := c.TryLoad(without, admin.LoadOptions{})
-	if err != nil || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0], "open cases of «permit» in «ward»: 1;") {
+	if err != nil || len(l.Warnings) != 1 || !strings.Contains(l.Warnings[0], "«permit» has open cases in district «ward» (count: 1);") {
 		t.Fatalf("loading without the permit warns %v, %v; want one warning about its open case", l.Warnings, err)
 	}
 }
@@ -236,7 +236,7 @@ func TestDistrictConfigLoadWarnsUnlessRolesNeededByOlderOpenCasesAreStaffed(t *t
 		Must(t, err)
 		return l.Districts[0].Warnings
 	}
-	if w := load(); len(w) != 1 || !strings.Contains(w[0], "open cases of «permit» in «ward»: 1); they need the role «boss», which version 1 needs") {
+	if w := load(); len(w) != 1 || !strings.Contains(w[0], "«permit» has open cases in district «ward» (count: 1); they need the role «boss» of version 1") {
 		t.Fatalf("warnings of LoadDistricts = %q, want one that nobody has the role boss of version 1", w)
 	}
 	next = strings.NewReplacer("chi: [chief]", "chi: [chief, boss]", "  chief: [office]", "  chief: [office]\n  boss: [office]").Replace(next)

@@ -49,7 +49,7 @@ func TestReturnedCaseStaysInColleaguesWorkListsUntilAssigneeClaimsIt(t *testing.
 	list, err := c.AsOfficer("ward", "an").InLanguage(i18n.EN).Cases(t.Context(), view.Query{Mine: "an", Order: view.ByOpening})
 	Must(t, err)
 	text := render.Text(list, i18n.EN)
-	if first := strings.Index(text, c.CaseOf("ward", unclaimed).Number); first < 0 || strings.Index(text, "with binh; you may take it over") < first {
+	if first := strings.Index(text, c.CaseOf("ward", unclaimed).Number); first < 0 || strings.Index(text, "assigned to binh; you may take it over") < first {
 		t.Errorf("the returned case does not follow the unclaimed one:\n%s", text)
 	}
 

@@ -360,7 +360,7 @@ func checkListedAsUntraced(t *testing.T, alone store.Store, number string) {
 	Must(t, err)
 
 	isListed := slices.ContainsFunc(verdict.Findings, func(f auditview.AuditFinding) bool {
-		return strings.Contains(f.Message.EN, "ask the sending office") && slices.Contains(f.Cases, number)
+		return strings.Contains(f.Message.EN, "ask that office whether it erased") && slices.Contains(f.Cases, number)
 	})
 	if !verdict.OK || !isListed {
 		t.Errorf("audit.Replay finds %+v and lists %+v, want %s listed", verdict.FirstDiscrepancy, verdict.Findings, number)

@@ -123,7 +123,7 @@ func TestBackdatingReceiptToIncompatibleProcedureVersionRequiresVoidingCase(t *t
 	expect(c, "not_migrated", stated, because(engine.Decline, "binh", march(9, 10)))
 	declined, err := c.Do(t.Context(), stated, because(engine.Decline, "chi", march(9, 10)))
 	Must(t, err)
-	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Version != 1 || !strings.Contains(answer.Caveat, "void the case") {
+	if answer, err := c.Describe(t.Context(), declined); err != nil || answer.Version != 1 || !strings.Contains(answer.Caveat, "Void the case") {
 		t.Errorf("declined: %+v, %v", answer, err)
 	}
 	mustVoid(c, stated, march(9, 11))
@@ -202,7 +202,7 @@ func TestReplacementCaseInheritsExternalKeyOfVoidedCase(t *testing.T) {
 	}
 	wantNotice("voided; to enter the application again, open a new case and link it to «HS-77»")
 	second := mustOpen(c, opening("HS-77", "HS-77", 4))
-	wantNotice("voided, and another case follows it")
+	wantNotice("voided, and another case has replaced it")
 	wantReplay(opening("HS-77", "", 3), first)
 	wantReplay(opening("HS-77", "HS-77", 4), second)
 	for _, follows := range []string{"HS-77", first} {
@@ -290,7 +290,7 @@ func TestCaseWarnsWhenItsProcedureVersionRestsOnUnconfirmedBackdating(t *testing
 	wantPreview(c, "", friday(), "Already follows version 1", "until this is confirmed, the time limits count")
 	confirmed, declined, ended := mustOpen(c, friday()), mustOpen(c, friday()), mustOpen(c, friday())
 	wantCaveat(c, neighbour, "")
-	wantCaveat(c, confirmed, "version 1 of the procedure only because an earlier time of receipt was entered, which")
+	wantCaveat(c, confirmed, "version 1 of the procedure only because an officer stated that the application was received earlier")
 
 	wantPreview(c, confirmed, by(engine.Confirm), "only if the stated time of receipt is confirmed")
 	c.MustDo(confirmed, engine.Confirm, "chi", march(9, 9))

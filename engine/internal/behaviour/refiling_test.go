@@ -158,7 +158,7 @@ func TestAnErasureNamesTheDistrictsThatStillHoldATransferredCopy(t *testing.T) {
 		if shown := k.CaseOf(erased.District, erased.Case).CopiesAt; strings.Join(shown, ", ") != step.remains {
 			t.Errorf("the case in %s shows copies at %q, want %q", erased.District, shown, step.remains)
 		}
-		_, rest, _ := strings.Cut(*answer.Warning, "a copy remains at ")
+		_, rest, _ := strings.Cut(*answer.Warning, "a copy of its data remains at ")
 		if named, _, _ := strings.Cut(rest, ";"); named != step.remains {
 			t.Errorf("%s is told %q, want %q", step.of.District, *answer.Warning, step.remains)
 		}

@@ -259,7 +259,7 @@ func TestAuditDetectsTransferredCaseWhoseOriginDiffersFromSendersRecord(t *testi
 
 			verdict, err := audit.Replay(t.Context(), k.Store, audit.Options{})
 			Must(t, err)
-			if verdict.OK || !strings.Contains(verdict.FirstDiscrepancy.English, "previous case") {
+			if verdict.OK || !strings.Contains(verdict.FirstDiscrepancy.English, "the earlier case that it continues") {
 				t.Errorf("%s: the audit finds %+v", name, verdict.FirstDiscrepancy)
 			}
 		})

@@ -270,7 +270,7 @@ var attacks = []attack{
 		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "recorded as having survived a restore")
 		s.rewrite(append(slices.Clip(cut), open(thursday.Add(-30*time.Minute), "fake"))) // nothing can disprove this one
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
-		expect(s, acceptingAll(auditOf(s, s.store, s.checkpoints)), "", "so a rewrite there cannot be ruled out")
+		expect(s, acceptingAll(auditOf(s, s.store, s.checkpoints)), "", "so a rewrite of that part of the history cannot be ruled out")
 
 		s.rewrite(cut)
 		s.onlyCheckpointsCatch(auditview.CheckCheckpointLog, "the district log had 11 entries, and now has 6")
@@ -321,7 +321,7 @@ var attacks = []attack{
 		s.db.exec(s, "update @item set name = case name when 'was an' then 'binh' else 'an' end where name like 'was %'")
 		s.isCaught(nil, auditview.CheckNames, "the stored name of «an» does not match the name recorded in the configuration log")
 		s.db.exec(s, "delete from @item where name in ('an', 'binh')")
-		s.isCaught(nil, auditview.CheckNames, "the name of «an» is missing")
+		s.isCaught(nil, auditview.CheckNames, "the name of the officer «an» is missing")
 		for _, officer := range []string{"an", "binh"} {
 			_ = admin.For(s.engine.Operator().InDistrict("merged")).EraseOfficer(s.Context(), officer) // it finds no name, but records the erasure
 		}

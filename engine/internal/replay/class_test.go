@@ -24,7 +24,7 @@ func TestAuditDetectsForgedDistrictClassificationInJournalEntry(t *testing.T) {
 		"as it is":                    {"hills", []string{"remote"}, ""},
 		"a class that a place lacks":  {"hills", []string{"island", "remote"}, "classes"},
 		"without the place's class":   {"hills", nil, "classes"},
-		"a class that the ward lacks": {"ward", []string{"remote"}, "gives a different entry"},
+		"a class that the ward lacks": {"ward", []string{"remote"}, "which differs from the journal's entry"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := inMemory()

@@ -71,7 +71,7 @@ var frauds = []attack{
 		s.db.exec(s, "update @cases set sweep_at = at where sweep_at is not null") // too early only costs a sweep
 		s.onBoth("")
 		s.db.exec(s, "update @cases set sweep_at = null")
-		s.onBoth(auditview.CheckSummary, "timers are scheduled for the wrong time")
+		s.onBoth(auditview.CheckSummary, "next deadline check («cases.sweep_at») is wrong")
 	}},
 	{"an entry is deleted, and a report meets the gap", func(s *scene) {
 		s.wantOnTime(1)
@@ -91,15 +91,15 @@ var frauds = []attack{
 		s.onBoth("", weekFigures)
 		s.db.exec(s, "update @tally set late = 0")
 		s.wantOnTime(1) // a ward counts from its journals
-		s.onBoth(auditview.CheckSummary, "the stored totals for the overview")
+		s.onBoth(auditview.CheckSummary, "the report totals stored in the database differ")
 	}},
 	{"a unit's excess is removed from the totals", func(s *scene) {
 		s.db.exec(s, "update @total set excess = 0, over = 0")
-		s.isCaught(s.checkpoints, auditview.CheckSummary, "the stored totals for the overview")
+		s.isCaught(s.checkpoints, auditview.CheckSummary, "the report totals stored in the database differ")
 	}},
 	{"a month is hidden from overviews", func(s *scene) {
 		s.db.exec(s, "delete from @revision")
-		s.isCaught(s.checkpoints, auditview.CheckSummary, "the stored totals for the overview")
+		s.isCaught(s.checkpoints, auditview.CheckSummary, "the report totals stored in the database differ")
 	}},
 	{"the figures of a late case are replaced by those of a punctual one", func(s *scene) {
 		late := s.summaryOf("late")
@@ -264,7 +264,7 @@ var frauds = []attack{
 		if s.db.schema != "" {
 			s.db.exec(s, "update @catalogue set size = 1")
 		}
-		s.onBoth(auditview.CheckTexts, "are no longer stored")
+		s.onBoth(auditview.CheckTexts, "is no longer stored")
 	}},
 	{"the first backup is put back", func(s *scene) {
 		s.play(recordRestore(thursday.Add(time.Hour), "chi")) // it has lost nothing
@@ -272,7 +272,7 @@ var frauds = []attack{
 
 		s.rewrite(week()[:1])
 		s.play(recordRestore(thursday.Add(time.Hour), "chi"))
-		verdicts := s.onBoth(auditview.CheckLost, "LOST: the restore of 05/03/2026 11:00 lost history that checkpoints had covered in the districts ward (journal entries lost: 11;")
+		verdicts := s.onBoth(auditview.CheckLost, "LOST: the restore at 05/03/2026 11:00 lost history that checkpoints had covered in the districts ward (journal entries lost: 11;")
 		code := verdicts[0].Losses[0].Code
 		accepted, unknown := verdicts[1].Accept(code, "other")
 		if expect(s, accepted, "", "lost entries that a checkpoint covered: 11"); !slices.Equal(unknown, []string{"other"}) {
@@ -289,7 +289,7 @@ var frauds = []attack{
 		s.onBoth("")
 		s.rewrite(week())
 		s.play(recordRestore(thursday.Add(3*time.Hour), "chi"))
-		s.onBoth(auditview.CheckLost, "journal entries: 0; configuration log records lost: ")
+		s.onBoth(auditview.CheckLost, "journal entries lost: 0; configuration log records lost: ")
 	}},
 	{"two witnesses get different histories", func(s *scene) {
 		s.play(witness(thursday.Add(time.Hour))) // a second witness of the same history

@@ -63,7 +63,7 @@ var ownWordActs = []attack{
 		o.moveAll(march(18, 17), "grant", "sham", "prompt")
 
 		o.lists("promise: prompt, sham")
-		s.passes("working time gained or moved: 72 h") // waits of six days and of three
+		s.passes("working time added, or charged to another party: 72 h") // waits of six days and of three
 	}},
 	{"a storm is entered during a wait for documents", func(s *scene) {
 		o := newWaitingOffice(s, "prompt", "tardy")
@@ -118,7 +118,7 @@ var ownWordActs = []attack{
 		o.moveAll(march(18, 17), "grant", "shelved")
 
 		o.lists("leave by chi: shelved")
-		s.passes("working time gained or moved: 16 h") // the whole overrun, which is less than the leave
+		s.passes("working time added, or charged to another party: 16 h") // the whole overrun, which is less than the leave
 	}},
 	{"the desk withdraws an overdue case", func(s *scene) {
 		o := newWaitingOffice(s, "overdue", "punctual")
@@ -158,7 +158,7 @@ var ownWordActs = []attack{
 		o.do(march(18, 9), "own", "an", "grant")
 
 		o.lists("promise: own")
-		s.passes("working time gained or moved: 16 h")
+		s.passes("working time added, or charged to another party: 16 h")
 	}},
 	{"an unfinished result is issued in time, and then issued again", func(s *scene) {
 		o := newOffice(s)

@@ -30,7 +30,7 @@ func TestAuditReportsFirstForgedProcedureRegardlessOfWorkerCount(t *testing.T) {
 
 	for _, cores := range []int{1, 8} {
 		replay.WithWorkers(cores, 1, func() {
-			expect(t, auditOf(t, w.store, nil), auditview.CheckRules, "version 2: the rules hash")
+			expect(t, auditOf(t, w.store, nil), auditview.CheckRules, "version 2: the hash of the procedure's rules")
 		})
 	}
 }

@@ -45,8 +45,8 @@ func forgeRuling(at time.Time, name, head string, from, to time.Time) step {
 var rulingActs = []attack{
 	{"a head excuses the time of a unit that is not theirs", func(s *scene) {
 		s.play(excuse(thursday.Add(time.Hour), "late", "chi", monday.Add(day), monday.Add(2*day)))
-		s.onBoth("", "by «chi»: excused the time from 03/03/2026 09:00 to 04/03/2026 09:00", "concerns its author's own time",
-			"working time gained or moved: 8 h") // one day, which is less than the overrun of the step
+		s.onBoth("", "by «chi»: excused the time from 03/03/2026 09:00 to 04/03/2026 09:00", "was judging their own time",
+			"working time added, or charged to another party: 8 h") // one day, which is less than the overrun of the step
 
 		s.play(forgeRuling(thursday.Add(2*time.Hour), "late", "chi", monday, monday.Add(time.Hour)))
 		s.isCaught(nil, auditview.CheckRules, "this period is part of the time used by «Desk», so only that unit's head may decide who is charged for it")

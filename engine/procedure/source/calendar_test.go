@@ -81,7 +81,7 @@ func TestCalendarReportsAllDiagnosticsWithLines(t *testing.T) {
 		{"offset:", "zone: Europe/Paris\noffset:", "office.yaml:5:1 zone: C04 give either a time zone", ""},
 		{`offset: "+01:00"`, "zone: Europe/Londn", "office.yaml:5:1 zone: C04 «Europe/Londn» is missing or not a valid value here; expected the IANA name", ""},
 		{`offset: "+01:00"`, "zone: Local", "office.yaml:5:1 zone: C04 «Local»", ""},
-		{"offset: \"+01:00\"\nfrom: \"2026", "zone: Africa/Monrovia\nfrom: \"1970", "office.yaml:6:1 from: C04 on this date, the time zone's offset from UTC was not a whole number of minutes", ""},
+		{"offset: \"+01:00\"\nfrom: \"2026", "zone: Africa/Monrovia\nfrom: \"1970", "office.yaml:6:1 from: C04 on the calendar's first date, the time zone's offset from UTC was not a whole number of minutes", ""},
 		{
 			"offset: \"+01:00\"\nfrom: \"2026-01-01\"\nto: \"2026-12-31\"\nsessions:\n",
 			"zone: Europe/London\nfrom: \"2026-01-01\"\nto: \"2026-12-31\"\nsessions:\n  - {days: sun, hours: [\"00:00-24:00\"]}\n",

@@ -168,7 +168,7 @@ func TestDistrictCheckRequiresOfficersForNewlyAssignedRoleAndSuccessorForRemoved
 		want        string
 	}{
 		{"new and nobody", nobody, nil, 1, "roles.desk: C04 nobody in unit «mot-cua» has role «desk»; give the role to one of: «an»"},
-		{"known, and they left", nobody, now.Latest(), 0, "until then, cases sent there will wait"},
+		{"known, and they left", nobody, now.Latest(), 0, "until then, cases sent to that unit will wait"},
 		{
 			"one signs what only they may check",
 			"  mot-cua: {" + title + "officers: {an: desk}}\n  ubnd: {" + title + "officers: {an: signer}}\n",

@@ -82,7 +82,7 @@ func TestAdministratorCanApproveRestoredDatabaseOnAdminPage(t *testing.T) {
 	const waits = "chưa được báo gì cho đến khi"
 	declare()
 	stale := act.get("khoa", "/admin")
-	act.expect(stale, http.StatusOK, "Dữ liệu đang chờ duyệt", "mã hồ sơ cuối cùng còn lại là "+number, "tình trạng hồ sơ cho người nộp: ")
+	act.expect(stale, http.StatusOK, "Dữ liệu đang chờ quản trị viên duyệt", "mã hồ sơ cuối cùng còn lại là "+number, "tình trạng hồ sơ cho người nộp: ")
 	if strings.Contains(stale.text, "trên trang Quản trị") || strings.Contains(stale.text, "Chú ý: ") {
 		t.Errorf("a banner or an alert repeats the form:\n%s", stale.text)
 	}
@@ -92,7 +92,7 @@ func TestAdministratorCanApproveRestoredDatabaseOnAdminPage(t *testing.T) {
 	act.expect(act.get("binh", "/"), http.StatusOK, waits)
 
 	act.post("khoa", "/admin/approval", again(url.Values{}, act.get("khoa", "/admin")))
-	if page := act.get("khoa", "/admin"); strings.Contains(page.text, waits) || strings.Contains(page.text, "Dữ liệu đang chờ duyệt") {
+	if page := act.get("khoa", "/admin"); strings.Contains(page.text, waits) || strings.Contains(page.text, "Dữ liệu đang chờ quản trị viên duyệt") {
 		t.Error("the ward still awaits approval")
 	}
 	act.expect(act.get("an", "/history"), http.StatusOK, "Duyệt dữ liệu: ")

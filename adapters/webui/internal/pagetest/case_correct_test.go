@@ -150,7 +150,7 @@ func TestReceptionAcceptsApplicationForWithdrawnProcedureIfBackdatedBeforeWithdr
 	p.expect(p.get("binh", "/reception?procedure=permit"), http.StatusOK, "hiện không áp dụng")
 
 	form := url.Values{"procedure": {"permit"}, "received": {"2026-11-18T15:30"}, "reload": {"1"}}
-	p.expect(p.post("binh", "/reception", form), http.StatusNotFound, "Vào thời điểm ấy")
+	p.expect(p.post("binh", "/reception", form), http.StatusNotFound, "Vào thời điểm tiếp nhận")
 	form.Set("received", "2026-11-16T15:30")
 	p.expect(p.post("binh", "/reception", form), http.StatusOK, "Lý do nhập muộn")
 	p.expect(p.submit("binh", "/reception", url.Values{

@@ -26,7 +26,7 @@ func TestReceivingIncompleteApplicationOpensCaseAndPrintsRequestForMissingDocume
 	// The form has a single reason, which cannot explain both a request for a supplement and an earlier time of
 	// receipt.
 	form.Set("received", "2026-01-05T09:00")
-	c.expect(c.post("em", "/reception", form), http.StatusUnprocessableEntity, "yêu cầu bổ sung trước")
+	c.expect(c.post("em", "/reception", form), http.StatusUnprocessableEntity, "hãy xóa ô đó và yêu cầu bổ sung")
 	form.Del("received")
 
 	request := c.submit("em", "/reception", form)

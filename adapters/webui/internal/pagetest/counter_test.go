@@ -18,7 +18,7 @@ func TestCaseHistoryNotesThatSaturdayCounterHoursDoNotCountTowardTimeLimit(t *te
 	}
 
 	p.load(wardFile + "\nsessions: [{days: sat, hours: [\"07:30-11:30\"]}]\n")
-	p.expect(p.get("an", "/cases/"+number+"?history"), http.StatusOK, "Giờ trực một cửa vào ngày nghỉ hằng tuần không tính vào thời hạn")
+	p.expect(p.get("an", "/cases/"+number+"?history"), http.StatusOK, "Giờ trực một cửa vào ngày nghỉ hằng tuần, như thứ Bảy, không tính vào thời hạn")
 }
 
 func TestSetupPageValidatesAndSavesSaturdayCounterHours(t *testing.T) {

@@ -96,7 +96,7 @@ func TestImportedProcedureIsPilotedThenRolledOutToAllWards(t *testing.T) {
 	b.Expect("Pilot", "Scheduled for 18/11/2026")
 	b.Inspect("rollouts")
 	b.Submit("Withdraw")
-	b.Expect("This cancels the scheduled adoption and also ends the running pilot")
+	b.Expect("This change cancels the scheduled adoption, and also ends the trial of the version in the pilot wards")
 	b.Inspect("withdrawal")
 
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 2)))

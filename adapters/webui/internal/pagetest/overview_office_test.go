@@ -68,7 +68,7 @@ func TestMeetingPageShowsDelayOfOfficeInAnotherDistrict(t *testing.T) {
 	)
 	page := p.getInEnglish("chi", week)
 	p.expectLines(page, row+" 1 1 32 h", "Overdue, out of all pending cases 1 of 1 at the end of the period")
-	p.expect(page, http.StatusOK, "call or write to that office")
+	p.expect(page, http.StatusOK, "call or write to the office that has the case")
 	p.followFigures("chi", week, 5)
 	p.expect(p.getInEnglish("chi", week+"&message"), http.StatusOK, "now with Survey office")
 	p.expect(p.getInEnglish("chi", "/cases?pending_after=2026-W47&was_overdue"), http.StatusOK,

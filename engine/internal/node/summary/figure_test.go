@@ -259,7 +259,7 @@ func TestSingleDistrictAuditSkipsOnlyFiguresThatDependOnChildCaseElsewhere(t *te
 	verdict, err := audit.Replay(t.Context(), c.Store, audit.Options{})
 	Must(t, err)
 	saysRecomputed := func(f auditview.AuditFinding) bool {
-		return strings.Contains(f.Message.EN, "differ from their stored statistics when recomputed")
+		return strings.Contains(f.Message.EN, "recomputed time breakdown differs from the stored one")
 	}
 	if !slices.ContainsFunc(verdict.Findings, saysRecomputed) {
 		t.Errorf("the verdict does not say that the account was recomputed: %+v", verdict.Findings)
