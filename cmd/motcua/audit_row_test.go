@@ -144,7 +144,7 @@ func TestAuditFindsOrphanRowsAndUnrecordedErasures(t *testing.T) {
 		{"delete from definition where number = (select max(number) from definition)", "is missing"},
 		{"delete from definition where number = 1", ""},
 		{"update definition set number = 2 * number + 1000", "definition.number"},
-		{"update clock set now = null", "virtual clock"},
+		{"update clock set now = null", "simulated time"},
 	} {
 		if strings.Contains(c.change, "wake_at is null") && len(d.query("select seq from cases where wake_at is null")) == 0 {
 			d.ok("case", "do", id, "withdraw", "--as", "applicant", "--at", "2026-11-16T13:00")
