@@ -117,7 +117,7 @@ func (c *Case) RenameStates(m journal.StateMap) {
 	var counts []journal.Tally
 	for _, old := range c.StateCounts {
 		name := m.Rename(old.Name)
-		renamed := journal.Tally{name, old.N + CountOf(counts, name)}
+		renamed := journal.Tally{Name: name, N: old.N + CountOf(counts, name)}
 		counts = Upsert(counts, name, renamed, func(t *journal.Tally) string { return t.Name })
 	}
 	c.StateCounts = counts
