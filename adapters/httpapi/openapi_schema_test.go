@@ -69,7 +69,7 @@ func TestDescriptionGeneratorDetectsInjectedSourceChanges(t *testing.T) {
 	testenv.NeedFull(t)
 	source := readSource(t,
 		"// The outcomes of cases.", `const Mislaid Outcome = "mislaid" // nobody can find it`,
-		"// the id of the case that opened this one, or null", "")
+		"// the id of the case that opened this case as its child, or null", "")
 	all, _ := source.generate(t, source.closedSets())
 	if d := all["Outcome"]; !slices.Contains(d.Values, "mislaid") || !strings.Contains(d.Description, "`mislaid`: nobody can find it") {
 		t.Errorf("Outcome lacks the new constant: %+v", d)
