@@ -1,4 +1,4 @@
-# A sample district: a large rural commune near Ha Noi, where each officer has several roles. Names and people are invented.
+# A sample district: a large rural commune near Ha Noi, where some officers have several roles. Names and people are invented.
 language: 1
 district: xa-dong-anh
 title: Xã Đông Anh | Dong Anh commune
