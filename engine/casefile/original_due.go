@@ -52,6 +52,8 @@ type OriginalDueLedger struct {
 	cause   journal.Attester // attester of the latest command or child's answer
 	causeAt time.Time        // when that command or answer was recorded
 	waitDue time.Time        // the date that the case is waiting for, or zero
+	// awaitsOtherDistrict reports that the case is waiting for another district to answer a prescribed request.
+	awaitsOtherDistrict bool
 	// isWaitRepeated reports that this case replaces a voided case, and that the voided case had already been in the
 	// current waiting state.
 	isWaitRepeated bool
@@ -75,6 +77,7 @@ func (l *OriginalDueLedger) Step(c *Case, e *journal.Entry) journal.Attester {
 		l.follow(&c.Timers[i], e, move)
 	}
 
+	l.awaitsOtherDistrict = c.awaitsOtherDistrict()
 	l.waitDue = time.Time{}
 	if c.Wait == procedure.WaitsForDate {
 		l.waitDue = c.StepTimer.Due
@@ -140,6 +143,7 @@ func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attest
 	isConsequence := e.Actor == journal.Engine && e.At.Equal(l.causeAt) &&
 		(e.IsTransition() || e.Kind == journal.Supplied)
 	endsWaitForDate := e.Kind == journal.Moved && !l.waitDue.IsZero() && !e.EffectiveAt().Before(l.waitDue)
+	isTimeout := e.Kind == journal.Moved && e.Actor == journal.Engine && e.Child.ID == "" && !isConsequence
 	isUnanswered := e.Outcome != "" && e.Outcome != procedure.Done && e.Outcome != procedure.Refused
 
 	switch {
@@ -153,6 +157,8 @@ func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attest
 	case endsWaitForDate && l.isWaitRepeated && e.Rules >= applicationEdition:
 	case endsWaitForDate && !isUnanswered:
 		attester = journal.AttestedByProcedure
+	case isTimeout && l.awaitsOtherDistrict && !isUnanswered && e.Rules >= attestedTimeoutEdition:
+		attester = journal.AttestedByProcedure
 	case isConsequence:
 		attester = l.cause
 	}
@@ -164,8 +170,27 @@ func (l *OriginalDueLedger) attesterOf(c *Case, e *journal.Entry) journal.Attest
 	return attester
 }
 
+// attestedTimeoutEdition is the first [journal.RulesEdition] in which a wait for another district counts as confirmed
+// if it ends by a timeout. Older entries keep their old attester, because it may be stored in a later case's opening.
+const attestedTimeoutEdition = 7
+
+// awaitsOtherDistrict reports whether the case is waiting for another district to answer a request that the procedure
+// prescribes.
+func (c *Case) awaitsOtherDistrict() bool {
+	if c.Wait != procedure.WaitsForChild {
+		return false
+	}
+	for i := range c.Children {
+		child := &c.Children[i]
+		if child.Open() && c.Heeds(child) && c.AttesterOfAnswer(child) == journal.AttestedByOtherDistrict {
+			return true
+		}
+	}
+	return false
+}
+
 // AttesterOfAnswer returns who can confirm how long the case had to wait for another office. The child parameter is the
-// request to that office, and must have ended.
+// request to that office. An open request is treated as if it had been answered.
 //
 // If the procedure prescribed the request and another district answered it, that district is the attester. If such a
 // request timed out, the procedure is the attester. Otherwise only the case's own office vouches for the wait, as when

@@ -3,6 +3,7 @@ package attribution_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -105,6 +106,47 @@ func TestEveryMoveOfLegalDueDateIsListedAsPostponement(t *testing.T) {
 			w := originalDueFor89(t)
 			w.play(test.story)
 			w.wantOriginalDue(test.want)
+		})
+	}
+}
+
+// The wait for opinions begins at hour 10 and times out at hour 34. The timer then stays paused, while the case waits
+// for a declaration by the applicant. Roads is in another district, and Fire is the ward's own unit.
+func TestTimeoutIsConfirmedOnlyIfAnotherDistrictWasSilent(t *testing.T) {
+	definition := edited(pausingLicence,
+		"paused_in: [opinions,", "paused_in: [declaration, opinions,",
+		"Proceed without them, to: sign", "Proceed without them, after: expiry, to: declaration",
+		"  lacking:\n", `  declaration:
+    owner: desk
+    duty: Await a declaration
+    waits_for: applicant
+    within: 80 working hours
+    transitions:
+      declared: {title: Declared, by: [applicant, desk], to: sign}
+      answered_late: {title: Answered late, after: any child, to: sign}
+  lacking:
+`)
+	const (
+		roadsIsSilent = "10 binh consult\n11 lam agree in=fire\n35\n"
+		fireIsSilent  = "10 binh consult\n11 son agree in=roads\n35\n"
+		bothWaits     = "because the office had to wait for an answer and the office had to wait for the applicant."
+	)
+	for name, test := range map[string]struct{ story, want string }{
+		"late answer":          {roadsIsSilent + "38 son agree in=roads\n90", "89 confirmed, 28 other_district"},
+		"declared in person":   {roadsIsSilent + "38 applicant declared\n90", "89 confirmed, 28 applicant"},
+		"declared at the desk": {roadsIsSilent + "38 em declared\n90", "89 unconfirmed, 28 office"},
+		"own unit is silent":   {fireIsSilent + "38 applicant declared\n90", "89 unconfirmed, 28 office"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWardAskingProvince(t, definition)
+			w.play("1 em open complex=false\n2 em pass unit=land\n" + test.story)
+			w.wantOriginalDue(test.want)
+
+			c, err := w.engine.Operator().InDistrict("ward").InLanguage("en").Case(t.Context(), w.id)
+			w.must(err)
+			if got := c.OriginalDue.Message; !strings.HasSuffix(got, bothWaits) {
+				t.Errorf("the message is %q, want it to end with %q", got, bothWaits)
+			}
 		})
 	}
 }

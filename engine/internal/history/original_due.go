@@ -16,7 +16,8 @@ import (
 // extensions can postpone the legal due date, so a case can be legally on time and still miss its original due date. If
 // the due date is ever brought forward, the sooner date counts as the original.
 type OriginalDue struct {
-	Due time.Time
+	Timer string // the name of the timer that has this due date
+	Due   time.Time
 	// Status says whether the date was met. It is "" if the case was transferred to another district early enough for
 	// that district to become responsible for the date.
 	Status        casefile.OriginalDueStatus
@@ -174,7 +175,7 @@ func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) 
 
 	isPassedOn := h.Case.IsTransferred() && !h.Case.Origin.HadOriginalDue && !h.Case.AnswersForOriginalDue()
 	if isPassedOn && !isLate && !end.After(given.Due) {
-		return &OriginalDue{Due: given.Due}
+		return &OriginalDue{Timer: given.Timer, Due: given.Due}
 	}
 
 	// Measure with the calendar from when the case was opened, because days off that were declared later would shrink
@@ -184,7 +185,7 @@ func (h *History) judgeOriginalDue(given journal.OriginalDue, timer *sla.Timer) 
 		cal = h.Calendar
 	}
 
-	promise := &OriginalDue{Due: given.Due, Postponements: postponementsOf(&given, cal)}
+	promise := &OriginalDue{Timer: given.Timer, Due: given.Due, Postponements: postponementsOf(&given, cal)}
 	for i, postponement := range promise.Postponements {
 		promise.Postponements[i].IsInherited = postponement.Entry == 1 &&
 			!postponement.To.After(h.inheritedDate(given.Timer))

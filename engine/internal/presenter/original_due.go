@@ -62,8 +62,10 @@ func (c *Case) originalDueOutcome(promise *history.OriginalDue) i18n.Text {
 	var reasons []i18n.Text
 	for _, delay := range promise.Postponements {
 		if !delay.IsAll {
-			if reason := c.postponementOf(delay).reason; !slices.Contains(reasons, reason) {
-				reasons = append(reasons, reason)
+			for _, reason := range c.reasonsFor(promise.Timer, delay) {
+				if !slices.Contains(reasons, reason) {
+					reasons = append(reasons, reason)
+				}
 			}
 		} else if promise.Status != casefile.OriginalDueLate {
 			// IsAll means that the case ended without a decision. Say so, unless it had already missed its due date.
@@ -80,6 +82,27 @@ func (c *Case) originalDueOutcome(promise *history.OriginalDue) i18n.Text {
 		because = i18n.T("%s and %s", i18n.Join(reasons[:last], ", "), because)
 	}
 	return i18n.T("It was postponed because %s.", because)
+}
+
+// reasonsFor returns the reasons for one postponement of the named timer, oldest first and possibly with repeats. There
+// are several reasons if the timer stayed paused through several waits, as when a case waited for another office and
+// then for the applicant.
+func (c *Case) reasonsFor(timer string, delay history.Postponement) []i18n.Text {
+	reasons := []i18n.Text{c.postponementOf(delay).reason}
+	for _, e := range slices.Backward(c.History.Entries[:delay.Entry]) {
+		if e.Before == nil {
+			continue
+		}
+		if before := e.Before.DeclaredTimer(timer); before == nil || !before.Paused() {
+			break
+		}
+		if e.Kind == journal.Moved && e.Before.Wait != "" {
+			_, reason := causeOfPostponement(&e, e.Before.Wait)
+			reasons = append(reasons, reason)
+		}
+	}
+	slices.Reverse(reasons)
+	return reasons
 }
 
 // describePostponement returns a line for display that says when and why the case's due date was postponed, by how
