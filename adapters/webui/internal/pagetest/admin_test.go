@@ -333,6 +333,27 @@ func TestWardAdminTasksWorkInBrowserWithoutJavaScript(t *testing.T) {
 	act.expectFile("announced: [2027]", `{date: "2027-02-12", title: Tết Nguyên đán | Lunar New Year}`, `for: "2027-02-12"`)
 }
 
+// The form for a year's holidays lists only whole days, so this page is the only place to remove such a closure.
+func TestAdminPageListsDistantPartDayClosureButNotDistantHoliday(t *testing.T) {
+	act, _ := newAdministered(t)
+	act.load(act.districtFile() + `announced: [2027]
+closures:
+  - {date: "2027-03-10", hours: ["08:00-12:00"], title: Tập huấn}
+  - {date: "2027-01-01", title: Tết Dương lịch}
+  - {date: "2027-02-04", to: "2027-02-10", title: Tết Nguyên đán}
+  - {date: "2027-04-16", title: Giỗ Tổ}
+  - {date: "2027-04-30", to: "2027-05-03", title: Lễ}
+  - {date: "2027-09-02", to: "2027-09-03", title: Quốc khánh}
+  - {date: "2027-11-24", title: Ngày Văn hóa}
+`)
+
+	page := act.get("khoa", "/admin")
+	act.expect(page, http.StatusOK, "/admin/reopening?date=2027-03-10")
+	if strings.Contains(page.text, "/admin/reopening?date=2027-04-30") {
+		t.Error("the page lists a holiday that is months ahead")
+	}
+}
+
 func TestSavingYearlyDaysOffFormKeepsChangesMadeSinceFormWasOpened(t *testing.T) {
 	act, _ := newAdministered(t)
 	act.change("/admin/closure", url.Values{"date": {"2027-01-06"}, "reason": {"Bão"}})
