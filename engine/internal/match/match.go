@@ -95,7 +95,7 @@ func (all Candidates) Find(noun errs.Noun, typed string) (string, error) {
 			return matches[0].ID, nil
 		}
 		if len(matches) > 1 {
-			message := i18n.T("«%s» matches several cases: %s", typed, matches.List(MaxSuggestions))
+			message := i18n.T("«%s» has several matches: %s", typed, matches.List(MaxSuggestions))
 			return "", &errs.Error{Kind: errs.ErrInvalid, Message: message, Hint: i18n.T("use the id of the one that you mean")}
 		}
 	}
