@@ -129,12 +129,14 @@ func TestTimeoutIsConfirmedOnlyIfAnotherDistrictWasSilent(t *testing.T) {
 	const (
 		roadsIsSilent = "10 binh consult\n11 lam agree in=fire\n35\n"
 		fireIsSilent  = "10 binh consult\n11 son agree in=roads\n35\n"
+		reopened      = "36 em withdraw\n36 em correction.reopen reason\n36 head correction.confirm\n"
 		bothWaits     = "because the office had to wait for an answer and the office had to wait for the applicant."
 	)
 	for name, test := range map[string]struct{ story, want string }{
 		"late answer":          {roadsIsSilent + "38 son agree in=roads\n90", "89 confirmed, 28 other_district"},
 		"declared in person":   {roadsIsSilent + "38 applicant declared\n90", "89 confirmed, 28 applicant"},
 		"declared at the desk": {roadsIsSilent + "38 em declared\n90", "89 unconfirmed, 28 office"},
+		"ended, then reopened": {roadsIsSilent + reopened + "38 em declared\n90", "89 unconfirmed, 28 office"},
 		"own unit is silent":   {fireIsSilent + "38 applicant declared\n90", "89 unconfirmed, 28 office"},
 	} {
 		t.Run(name, func(t *testing.T) {
